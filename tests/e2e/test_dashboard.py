@@ -191,7 +191,7 @@ def test_dashboard_night(lab: Lab) -> None:
     look(browser, "monitor")
     browser.click("nav a[href='/settings']")
     browser.click("nav a[href='/probes']")
-    browser.wait_text("h1", "All 3 probes vote")
+    browser.wait_text("h1", "3 probes are active")
     look(browser, "probes")
 
 

@@ -4,7 +4,7 @@ import csv
 import urllib.parse
 
 from browser import Browser, fill, press
-from lab import Lab, check, equal, wait_for
+from lab import REGIONS, Lab, check, equal, free_port, wait_for
 from needs import needs
 from peers import Receiver, Site
 from test_dashboard import V1, log_in, look
@@ -19,7 +19,7 @@ KEEP_DOWNLOAD = "URL.createObjectURL = (blob) => { blob.text().then((x) => { win
 
 @needs("browser", "slow", seconds=30)
 def test_dashboard_everyday_monitors(lab: Lab) -> None:
-    """A monitor is silenced, its repair is checked at once, and its outage is saved as CSV. A status page offers badges, and a job lists its runs."""
+    """A monitor is silenced, its repair is checked at once, and its outage is saved and excluded. A status page offers badges, and a job lists its runs."""
     c = lab.coordinator(channels=[Receiver(lab, "ops").channel]).start()
     lab.trio(c)
     site, browser = Site(lab), Browser(lab)
@@ -46,6 +46,8 @@ def test_dashboard_everyday_monitors(lab: Lab) -> None:
     look(browser, "everyday-down")
     site.up()
     press(browser, "Check now")
+    browser.wait_text("dialog", "so the probes check again", 60)
+    look(browser, "everyday-check")
     wait_for(lambda: c.api.items(f"{V1}/monitors/{shop}/outages")[0]["to"], "the end of the outage", 60)
     browser.run(KEEP_DOWNLOAD)
     press(browser, "CSV")
@@ -53,9 +55,22 @@ def test_dashboard_everyday_monitors(lab: Lab) -> None:
     equal(saved, lab.cli(c, "report", "outages", "--csv", "--spreadsheet").stdout.lstrip("\ufeff").splitlines(), "the file of the command")
     row, = csv.DictReader(saved)
     check(row["monitor"] == '="=shop"' and row["reason"] and row["start"] < row["end"], str(row))
+    visit(browser, f"/monitors/{shop}")
+    press(browser, "Exclude")
+    fill(browser, "Reason", "a typo")
+    look(browser, "everyday-exclude")
+    browser.click("dialog button[type=submit]")
+    excluded, = wait_for(lambda: c.api.items(f"{V1}/exclusions"), "the exclusion")
+    equal((excluded["from"], excluded["to"], excluded["covers"]), (row["start"], row["end"], 1), "the excluded period")
+    browser.wait_text("[aria-labelledby=past-outages]", "Excluded")
+    look(browser, "everyday-excluded")
 
     c.api.must("PUT", f"{V1}/status-pages/acme", {"components": [{"name": "Shop", "monitors": [shop]}]})
-    visit(browser, "/settings/status-pages?page=acme")
+    visit(browser, "/settings/status-pages")
+    browser.wait_text("main tbody", "Badges")
+    look(browser, "everyday-pages")
+    browser.click("main a[href$='badges=acme']")
+    browser.wait_text("h1", "Badges")
     browser.wait_run("the badges", "return document.querySelectorAll('main option').length === 5")
     fill(browser, "Badge", c.api.items(f"{V1}/status-pages/acme/badges")[2]["url"])
     browser.wait_text(".copy", "/s/acme/badge.shop.30d.svg)]")
@@ -144,3 +159,18 @@ def test_dashboard_notified(lab: Lab) -> None:
     look(browser, "notified-overview")
     visit(browser, f"/monitors/{quiet}")
     browser.wait_text(".waking", "The silent route “Notify nobody”")
+
+
+@needs("browser", seconds=10)
+def test_dashboard_private_name(lab: Lab) -> None:
+    """The check of a name whose address the probe may not contact shows the remedy."""
+    c = lab.coordinator().start()
+    lab.regions(c)
+    lab.wait_connected(c, lab.probe(c, *next(iter(REGIONS.items())), allow=["10.77.0.0/16"]).start())
+    shop = lab.monitor(c, "shop", "http", f"http://localhost:{free_port()}/")
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    visit(browser, f"/monitors/{shop}")
+    press(browser, "Check now")
+    browser.wait_text("dialog", "To check a private address", 60)
+    look(browser, "private-name")

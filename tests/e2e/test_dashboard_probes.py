@@ -51,7 +51,7 @@ def test_dashboard_probes(lab: Lab) -> None:
     browser.wait_text("main", "Return to service")
     equal(standing(c, "tokyo-1"), "drained", "the probe")
     press(browser, "Return to service")
-    browser.wait_text(".page-header", "Voting", 60)
+    browser.wait_text(".page-header", "Active", 60)
     confirm(browser, "New token")
     browser.wait_text("main", "Waiting for tokyo-1")
     browser.messages()  # the refused name, and the regions that did not exist
@@ -60,7 +60,7 @@ def test_dashboard_probes(lab: Lab) -> None:
     tokyo.stop()
     paste_line(lab, browser, tokyo)
     tokyo.start()
-    browser.wait_text("main", "tokyo-1 votes.", 60)
+    browser.wait_text("main", "tokyo-1 is active.", 60)
     confirm(browser, "Revoke")
     browser.wait_text(".page-header", "Revoked")
     confirm(browser, "Remove")

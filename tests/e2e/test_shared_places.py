@@ -29,7 +29,7 @@ def test_shared_host(lab: Lab) -> None:
     c, _ = two_on_this_host(lab)
     status, explain = lab.cli(c, "status"), lab.cli(c, "explain", "shop")
     equal((status.returncode, explain.returncode), (0, 0), "the exit statuses")
-    check("one host (frankfurt-1, tokyo-1) holds the quorum of 1 monitor" in status.stdout, status.stdout)
+    check("one host (frankfurt-1, tokyo-1) alone decides the state of 1 monitor" in status.stdout, status.stdout)
     for words in ("holds 2 seats, a quorum", "really tolerates 0 lying seats, or 0 broken paths and 0 silent seats"):
         check(words in explain.stdout, explain.stdout)
 
@@ -60,10 +60,10 @@ def test_dashboard_shared_host(lab: Lab) -> None:
     c, shop = two_on_this_host(lab)
     browser = Browser(lab)
     log_in(lab, c, browser)
-    browser.wait_text("main", "One host (frankfurt-1, tokyo-1) holds the quorum of 1 monitor.")
+    browser.wait_text("main", "One host (frankfurt-1, tokyo-1) alone decides the state of 1 monitor.")
     look(browser, "shared-host-overview")
     browser.open(f"http://127.0.0.1:{c.port}/monitors/{shop}")
-    browser.wait_text("main", "really tolerates 0 broken paths")
+    browser.wait_text("main", "alone can decide the state.")
     look(browser, "shared-host")
     speak(browser, "ja")
     browser.wait_text("main", "同じホスト")

@@ -123,7 +123,7 @@ def test_waking_sentence(lab: Lab) -> None:
     reload(c, wake_after=f"{int(time.time() - began) + 4}s")  # the wait ends after the last check
     page = wait_for(lambda: [text for d in pager.deliveries if "shop" in (text := d.json.get("payload", {}).get("summary", ""))], "the page", 60)[0]
     check(page.endswith("; no probe could recheck it"), page)
-    says(shop, r"This has woken acme/duty\.", key=key)
+    says(shop, r"A wake-up alert was sent to acme/duty\.", key=key)
 
 
 @needs("netns", seconds=15)
@@ -138,7 +138,7 @@ def test_waking_sentence_in_dispute(lab: Lab) -> None:
     shop = lab.monitor(c, "shop", "http", site.url, interval="2s", timeout="2s", quorum={"seats": 3, "dispute": "5m"})
     lab.wait_all_votes(c, shop)
     lab.wait_settled(c)
-    for host, pattern in zip(hosts, ("nobody, because too few seats fail", "pager in about 1[12] minutes")):
+    for host, pattern in zip(hosts, ("nobody, because not enough probes see the failure", "pager in about 1[12] minutes")):
         host.firewall("ip daddr 10.77.0.1 meta l4proto tcp reject with tcp reset")
         wait_for(lambda: re.search(pattern, waking(c, shop)), pattern, 30)
     equal(c.alerts(kind="down"), [], "down alerts")
@@ -149,7 +149,7 @@ def test_dashboard_wake_after(lab: Lab) -> None:
     """The page of an alert says who is woken when, and the form of a route previews its own wake_after."""
     chat, pager = Receiver(lab, "chat"), Receiver(lab, "pager")
     c = lab.coordinator(channels=channels(chat, pager), wake_after="1h", receivers={"allow": ["127.0.0.1/32"], "ports": [pager.port]}).start()
-    fail_job(c)
+    case = fail_job(c)
     browser = Browser(lab)
     log_in(lab, c, browser)
     browser.wait_text(".problems", "job", 60)
@@ -162,8 +162,17 @@ def test_dashboard_wake_after(lab: Lab) -> None:
     browser.wait_text(".recipients", "呼び出し済み", 60)
     speak(browser, "en")
     browser.click("h1 a")
-    browser.wait_text(".waking", "This has woken pager.", 60)
+    browser.wait_text(".waking", "A wake-up alert was sent to pager.", 60)
     look(browser, "monitor-waking")
+    c.api.must("POST", f"/api/v1/alerts/{case}/close", {})
+    browser.open(f"http://127.0.0.1:{c.port}/alerts/{case}")
+    browser.wait_text(".timeline", "Closed by", 60)
+    browser.wait_text(".recipients", "Woken (", 60)
+    for words in ("Notified: chat", "Woken: pager"):
+        browser.wait_text(".timeline", words, 60)
+    woke = [d["channel"] for d in c.api.items(f"/api/v1/alerts/{case}/deliveries") if d["woke"]]
+    equal(woke, ["pager"], "the notifications that woke")
+    look(browser, "alert-woken")
 
     c.api.must("PUT", "/api/v1/secrets/key", {"value": "b" * 32})
     c.api.must("PUT", "/api/v1/receivers/default", {"channels": [{"name": "duty", "pagerduty": {"secret": "key"}, "events_url": pager.url}]})

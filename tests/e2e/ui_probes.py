@@ -18,13 +18,13 @@ def paste_line(lab: Lab, browser: Browser, probe: Joined) -> None:
 
 
 def add_probe(lab: Lab, browser: Browser, region: str, **conf: str) -> Joined:
-    """On the page of probes. Returns when the page says that the probe votes."""
+    """On the page of probes. Returns when the page says that the probe is active."""
     fill(browser, "Region", region)
     press(browser, "Add a probe")
     probe = Joined(lab, f"{region}-1", **conf)
     paste_line(lab, browser, probe)
     probe.start()
-    wait_for(lambda: any(f"{region}-1 {words}." in browser.text("main") for words in ("votes", "is active")), f"{region}-1 to join", 60)
+    wait_for(lambda: f"{region}-1 is active." in browser.text("main"), f"{region}-1 to join", 60)
     return probe
 
 

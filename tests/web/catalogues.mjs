@@ -17,9 +17,9 @@ const source = filesBelow(folder)
   .map((file) => readFileSync(file, 'utf8'))
   .join('\n');
 const asked = [...source.matchAll(/\bt\('([\w-]+)'/g)].map((m) => m[1]);
-// Texts whose names come from the API: kinds of alerts, reasons and self-tests of probes, turns; states, severities and standings; what was changed; the status of regions.
+// Texts whose names come from the API: kinds of alerts, reasons and self-tests of probes, turns, outcomes of a manual check; states, severities and standings; what was changed; the status of regions.
 const named =
-  /^(label|k|r|skip|st|turn|p|s|v|l|h|o|regions_(line|trouble|speed))_|^(up|warning|absent|none|split|open|closed|critical|unknown|never-seen|quarantined|excluded|acknowledged|secret)$/;
+  /^(label|k|r|refresh|skip|st|turn|p|s|v|l|h|o|regions_(line|trouble|speed))_|^(up|warning|absent|none|split|open|closed|critical|unknown|never-seen|quarantined|excluded|acknowledged|secret)$/;
 
 /** @type {string[]} */
 const problems = [];

@@ -3,6 +3,7 @@
 import { computed } from '@preact/signals';
 import { BellOff, SearchX } from 'lucide';
 import { useState } from 'preact/hooks';
+import { nounOf } from './alert/unit.js';
 import { useAnswer } from './answer.js';
 import { get } from './api.js';
 import { AlertTable, isOpen, reasonText, severityRank, severityState } from './home/alert_table.jsx';
@@ -28,7 +29,9 @@ const seatsOfAlert = (a) => (typeof a.monitor === 'string' ? seatsOf(a.monitor) 
 /** @param {Alert | AlertHead} a */
 export const kindOf = (a) => (has(`k_${a.kind}`) ? t(`k_${a.kind}`, { seats: seatsOfAlert(a) }) : a.kind);
 /** In the language that the API was asked for. @param {Alert} a */
-export const reasonOf = (a) => plainReason(a, a.reason?.text ?? '', { seats: a.quorum?.seats, votes: a.votes });
+export const reasonOf = (a) => plainReason(a, a.reason?.text ?? '', { seats: a.quorum?.seats, votes: a.votes, noun: nounOf(a.votes) });
+/** The badge of an open alert. A regional one has the name that its monitor's state has. @param {Alert | AlertHead} a */
+export const badgeOf = (a) => t(a.kind === 'regional' && a.severity === 'warning' ? 'regional' : a.severity);
 export const signOf = severityState;
 
 /** How long the cause has lasted, until nowMs if the alert is open. @param {Alert} a @param {number} nowMs */
@@ -46,10 +49,10 @@ const entryOf = (a, name, reason, more) => ({
   words: () => [a.case, name, a.organization, organizationTitle(a.organization), kindOf(a), t(a.severity), t(a.state), reason].join(' '),
   cells: () => ({
     state: severityState(a),
-    label: t(a.severity),
+    label: badgeOf(a),
     name,
     href: `/alerts/${a.case}`,
-    note: noteOf(a.organization, kindOf(a), moment(a.opened_at, now.peek())),
+    note: noteOf(a.organization, kindOf(a) === badgeOf(a) ? '' : kindOf(a), moment(a.opened_at, now.peek())),
     since: a.started_at ?? a.opened_at,
     ...more(),
     reason,

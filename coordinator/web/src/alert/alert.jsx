@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // One alert, to which notifications link: first what is wrong and what to do about it, then its timeline and its evidence.
 import { useState } from 'preact/hooks';
-import { kindOf, signOf } from '../alerts.jsx';
+import { badgeOf, kindOf, signOf } from '../alerts.jsx';
 import { useAnswer } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { lang, t } from '../i18n.js';
@@ -64,7 +64,7 @@ function Page({ id }) {
         title={<Title a={a} />}
         badge={
           <Badge large state={a.closed_at ? undefined : signOf(a)}>
-            {t(a.closed_at ? 'closed' : a.severity)}
+            {a.closed_at ? t('closed') : badgeOf(a)}
           </Badge>
         }
         description={

@@ -10,6 +10,7 @@ import { Badge } from '../ui/badge.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { Decision } from './cause.jsx';
 import { Paths } from './paths.jsx';
+import { withUnit } from './unit.js';
 /** @import { Alert, Vote } from '../types' */
 
 /** Votes that differ only in their probe and their response time are one group. @param {Vote[]} votes */
@@ -23,8 +24,8 @@ function alike(votes) {
   return [...groups.values()];
 }
 
-/** @param {{ votes: Vote[] }} props */
-function Witnesses({ votes }) {
+/** @param {{ votes: Vote[], all: Vote[] }} props */
+function Witnesses({ votes, all }) {
   const [v] = votes,
     times = votes.map(responseMs).filter((ms) => ms !== undefined),
     range = [...new Set([Math.min(...times), Math.max(...times)])].join('–');
@@ -39,7 +40,7 @@ function Witnesses({ votes }) {
         <Badge state={says(v)} />
       </td>
       <td>
-        <bdi>{sawWords(v) ?? v.why}</bdi>
+        <bdi>{sawWords(v) ?? withUnit(v.why ?? '', all)}</bdi>
         <small class="mono">{[v.address, times.length > 0 && `${range} ms`].filter(Boolean).join(' · ')}</small>
         <Opinion vote={v} />
       </td>
@@ -58,7 +59,7 @@ export function Evidence({ a }) {
         <table class="evidence">
           <tbody>
             {alike(votes).map((group) => (
-              <Witnesses key={group[0].probe} votes={group} />
+              <Witnesses key={group[0].probe} votes={group} all={votes} />
             ))}
           </tbody>
         </table>

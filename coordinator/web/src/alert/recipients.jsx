@@ -14,7 +14,7 @@ import { Loading } from '../ui/loading.jsx';
 /** @typedef {Api<'delivery'>} Delivery */
 /** @typedef {Pick<Receiver, 'channel' | 'title' | 'person'>} Recipient */
 
-const POLL_MS = 5000; // a delivery is no event of the stream
+export const POLL_MS = 5000; // a delivery is no event of the stream
 /** So many lines of past and of future notifications are shown, which keeps the runbook in view. */
 const SHOWN = { past: 3, next: 2 };
 /** @type {Record<string, string>} */
@@ -53,7 +53,9 @@ function statusOf(deliveries, plan) {
   if (deliveries.length && !notes.length) notes.push(queued ? { key: 'alert_queued', at: queued.at } : { key: 'alert_not_sent' });
   if (plan && !plan.told && plan.at !== plan.wakes_at) notes.push({ key: 'alert_next', at: plan.at, planned: true });
   if (plan?.wakes_at && !plan.woken) notes.push({ key: 'alert_wakes', at: plan.wakes_at, planned: true });
-  if (plan?.wakes_at && plan.woken && delivered) notes.push({ key: 'alert_woken', at: plan.wakes_at });
+  // The plan ends with the alert, and deliveries that older versions made do not say whether they woke.
+  const wokenAt = plan?.woken ? plan.wakes_at : deliveries.find((d) => d.woke)?.at;
+  if (wokenAt && delivered) notes.push({ key: 'alert_woken', at: wokenAt });
   /** @type {keyof typeof ICONS} */
   const kind = failed.length || notes[0]?.key === 'alert_not_sent' ? 'failed' : delivered ? 'sent' : 'next';
   return { kind, notes, error: failed[0]?.error };

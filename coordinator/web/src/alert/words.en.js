@@ -24,4 +24,9 @@ export default {
   way_email: 'email',
   way_sms: 'SMS',
   way_phone: 'phone',
+  unit_region: 'region',
+  unit_location: 'location',
+  t_notified: 'Notified: {who}',
+  t_woken: 'Woken: {who}',
+  t_undelivered: 'Not delivered: {who}',
 };

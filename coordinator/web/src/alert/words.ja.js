@@ -24,4 +24,9 @@ export default {
   way_email: 'メール',
   way_sms: 'SMS',
   way_phone: '電話',
+  unit_region: 'リージョン',
+  unit_location: 'ロケーション',
+  t_notified: '通知：{who}',
+  t_woken: '呼び出し：{who}',
+  t_undelivered: '未配信：{who}',
 };

@@ -156,10 +156,10 @@ export default {
   'h_monitor.expect.certificate_days.critical':
     'The defaults are 21 and 7 days, and less for short-lived certificates. They apply only while neither limit is set.',
   'h_expect.grace': 'How late a report may be. The default is the time between two reports, at most 1h.',
-  'l_quorum.seats': 'Regions that vote',
+  'l_quorum.seats': 'Number of regions',
   'l_quorum.per_seat': 'Probes per region',
-  'l_quorum.down': 'Votes for down',
-  'l_quorum.up': 'Votes for up',
+  'l_quorum.down': 'Regions needed for down',
+  'l_quorum.up': 'Regions needed for up',
   'l_quorum.rounds': 'Confirmation rounds',
   'l_quorum.gap': 'Time between rounds',
   'l_quorum.dispute': 'Wait in a disputed outage',

@@ -137,7 +137,7 @@ export const Seen = ({ seen, busy, title: head }) => (
         ))}
       </tbody>
     </table>
-    {seen.results.some((r) => r.reason === 'dns.forbidden_address') && <p>{t('seen_forbidden')}</p>}
+    {seen.results.some((r) => r.reason === 'internal.policy' || r.reason === 'dns.forbidden_address') && <p>{t('seen_forbidden')}</p>}
     <Agreement of={seen.agreement} />
   </section>
 );

@@ -2,7 +2,7 @@
 // The outages of a monitor, newest first, each with its reason, and its degraded time.
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
-import { get, getAll, present } from '../api.js';
+import { get, getAll, may, present } from '../api.js';
 import { outagesCsv, save } from '../csv.js';
 import { Problem } from '../forms/form.jsx';
 import { duration, lang, t, withLocalTimes } from '../i18n.js';
@@ -11,6 +11,7 @@ import { Loading } from '../ui/loading.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { Do, Table } from '../ui/parts.jsx';
 import { RENEW_MS, minute } from './chart.jsx';
+import { Exclude } from './exclude.jsx';
 import { DAY_MS, instant, query } from './view.js';
 /** @import { Api, Monitor } from '../types' */
 
@@ -78,6 +79,7 @@ export function Outages({ m, state, alerts }) {
             ) : (
               '–'
             ),
+            ...(may('editor') ? [x.to && <Exclude key="exclude" m={m} from={x.from} to={x.to} />] : []),
           ]}
         />
       )}

@@ -89,4 +89,5 @@ export default {
   redirect_insecure:
     'The target redirects from https to plain http at {host}, where others can read and change the traffic. To count that as an outage, turn off “Allow https to http” (expect.allow_downgrade).',
   probe_refuses: 'The check cannot run in {regions}: {why}',
+  outage_exclude: 'Exclude',
 };

@@ -88,4 +88,5 @@ export default {
   redirect_insecure:
     '対象は https から暗号化されていない http（{host}）にリダイレクトするため、第三者が通信を盗聴・改ざんできます。障害として扱うには、「https から http を許可」（expect.allow_downgrade）をオフにしてください。',
   probe_refuses: '{regions} ではチェックを実行できません：{why}',
+  outage_exclude: '除外',
 };

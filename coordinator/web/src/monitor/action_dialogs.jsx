@@ -6,6 +6,7 @@ import { send } from '../api.js';
 import { Form, PATIENCE_MS, Problem, Seen, useRefusal } from '../forms/form.jsx';
 import { lang, t } from '../i18n.js';
 import { Button } from '../ui/button.jsx';
+import { Callout } from '../ui/callout.jsx';
 import { Dialog, DialogActions } from '../ui/dialog.jsx';
 import { DurationInput } from '../ui/duration_input.jsx';
 import { Field } from '../ui/field.jsx';
@@ -68,13 +69,23 @@ export function PeriodDialog({ title, about, openEnded, submit, onClose }) {
   );
 }
 
+/** Whether the state follows the results, and if not, why. @param {string} outcome */
+function refreshWords(outcome) {
+  const words = t(`refresh_${outcome}`);
+  return ['no_rounds', 'sends_data', 'limited'].includes(outcome) ? t('refresh_later', { why: words }) : words;
+}
+
 /** Runs a check as soon as it opens. @param {{ id: string, onClose: () => void }} props */
 export function CheckDialog({ id, onClose }) {
-  const { value, error } = useAnswer(() => send('POST', `/monitors/${id}/check?lang=${lang.value}`, undefined, PATIENCE_MS), [id]);
+  const { value, error } = useAnswer(
+    () => send('POST', `/monitors/${id}/check?refresh=true&lang=${lang.value}`, undefined, PATIENCE_MS),
+    [id],
+  );
   return (
     <Dialog wide title={t('check')} onClose={onClose}>
       <Problem error={error} />
       {value ? <Seen seen={value} title={t('check_saw')} /> : !error && <Loading />}
+      {value?.refresh && value.refresh !== 'no_results' && <Callout role="status">{refreshWords(value.refresh)}</Callout>}
     </Dialog>
   );
 }

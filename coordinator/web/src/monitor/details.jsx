@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The panels at the end of a monitor's page: its evidence, past alerts, recipients and settings.
 import { Runbook } from '../alert/cause.jsx';
+import { unitOf, withUnit } from '../alert/unit.js';
 import { kindOf, lastedOf, signOf } from '../alerts.jsx';
 import { useAnswer } from '../answer.js';
 import { get } from '../api.js';
@@ -31,10 +32,15 @@ const withTimes = (words) => words.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (at) => 
 function Outlook({ e }) {
   const isVote = !hasOneSeat.value;
   const lines = [
-    ...((isVote && e.outlook) || []).map((o) => [o.to, has(`turn_${o.to}`) ? t(`turn_${o.to}`, { n: o.seats }) : o.words]),
+    ...((isVote && e.outlook) || []).map((o) => [
+      o.to,
+      has(`turn_${o.to}`) ? t(`turn_${o.to}`, { n: o.seats, unit: unitOf(e.votes) }) : withUnit(o.words, e.votes),
+    ]),
     ...(isVote && e.without_news ? [['undetermined', t('news', { time: duration(Date.parse(e.without_news.at) - now.value) })]] : []),
     ...(e.unusual ?? []).map((u) => ['degraded', u.words]),
-    ...(e.holding ?? []).flatMap((h) => (isVote || !VOTE_HOLDS.includes(h.why) ? [['pending', withTimes(h.words)]] : [])),
+    ...(e.holding ?? []).flatMap((h) =>
+      isVote || !VOTE_HOLDS.includes(h.why) ? [['pending', withTimes(withUnit(h.words, e.votes))]] : [],
+    ),
   ];
   if (lines.length === 0) return null;
   return (

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The state of a monitor in words: the decision of the quorum while no alert is open, and whatever else a reader has to know.
 import { Facts, Summary, isFailing, placeWords } from '../alert/summary.jsx';
+import { unitOf } from '../alert/unit.js';
 import { labelState, labelText } from '../home/label.js';
 import { duration, moment, t } from '../i18n.js';
 import { says, title } from '../marks.jsx';
@@ -25,7 +26,7 @@ function pauseWords(m) {
 /** Why the monitor is not down although a quorum reports that; otherwise empty. @param {Explanation} e */
 function disputeWords(e) {
   if (e.state === 'down' || !e.tally || !e.rule) return '';
-  const counts = { n: e.tally.down, of: e.rule.seats };
+  const counts = { n: e.tally.down, of: e.rule.seats, unit: unitOf(e.votes) };
   if (e.holding?.some((h) => h.why === 'overruled')) return t('d_overruled', counts);
   return e.holding?.some((h) => h.why === 'dispute') ? t('d_dispute', counts) : '';
 }
@@ -50,17 +51,18 @@ function decisionWords(e, m) {
   if (m.type === 'heartbeat') return t(e.votes[0]?.detail ? 'd_job' : 'd_no_job');
   const { seats, down, up } = e.rule,
     c = e.tally,
+    unit = unitOf(e.votes),
     state = e.state === 'maintenance' ? e.decision : e.state;
-  if (state === 'down') return t('d_down', { n: c.down, of: seats, need: down });
+  if (state === 'down') return t('d_down', { n: c.down, of: seats, need: down, unit });
   const dispute = disputeWords(e);
   if (dispute) return dispute;
   if (state === 'degraded' && e.label === 'unstable' && e.decision !== 'degraded') return t('state_partial');
   if (seats <= 1 && c.down) return t('d_degraded'); // it is not confirmed yet
-  if (state === 'up') return t('d_up', { n: c.up, of: seats, need: up });
-  if (state === 'degraded' && !c.down) return t('d_warning', { n: c.warning, of: seats });
-  if (state === 'degraded') return t('d_degraded', { n: c.warning + c.down, of: seats });
+  if (state === 'up') return t('d_up', { n: c.up, of: seats, need: up, unit });
+  if (state === 'degraded' && !c.down) return t('d_warning', { n: c.warning, of: seats, unit });
+  if (state === 'degraded') return t('d_degraded', { n: c.warning + c.down, of: seats, unit });
   if (seats <= 1 && e.state === 'undetermined' && !c.split) return silenceWords(e.votes);
-  return t('d_none', { down, up, d: c.down, u: c.up, a: c.absent });
+  return t('d_none', { down, up, d: c.down, u: c.up, a: c.absent, unit });
 }
 
 /** Whether checks fail, with or without an alert. @param {Explanation} e */
@@ -137,7 +139,7 @@ export function Weaknesses({ e }) {
         </Callout>
       ))}
       <RedirectNotice of={e} />
-      <SharedPlaces places={e.shared_places} left={e.tolerance_left} />
+      <SharedPlaces places={e.shared_places} left={e.tolerance_left} unit={unitOf(e.votes)} />
     </>
   );
 }

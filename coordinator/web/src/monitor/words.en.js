@@ -25,4 +25,12 @@ export default {
   state_held_back: 'No alert opens while its parent {parent} is down.',
   state_maintenance: 'In maintenance until {time}: no alert opens.',
   state_paused_by: 'paused by {who}',
+  refresh_requested: 'The results differ from the state shown, so the probes check again to update it.',
+  refresh_unchanged: 'The results agree with the state shown.',
+  refresh_confirming: 'A change of the state is being confirmed already.',
+  refresh_inactive: 'The state is not updated: the monitor is paused, or has no probe.',
+  refresh_later: 'The state changes only with the next scheduled check: {why}.',
+  refresh_no_rounds: 'confirmation rounds are off',
+  refresh_sends_data: 'the steps send data',
+  refresh_limited: 'extra checks are limited now',
 };

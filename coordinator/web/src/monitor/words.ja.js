@@ -25,4 +25,12 @@ export default {
   state_held_back: '親モニター {parent} が停止している間、アラートは発生しません。',
   state_maintenance: '{time} までメンテナンス中です。アラートは発生しません。',
   state_paused_by: '{who} が一時停止',
+  refresh_requested: '結果が表示中の状態と異なるため、再チェックして状態を更新します。',
+  refresh_unchanged: '結果は表示中の状態と一致しています。',
+  refresh_confirming: '状態の変化をすでに確認中です。',
+  refresh_inactive: '一時停止中かプローブがないため、状態は更新されません。',
+  refresh_later: '{why}ため、状態は次の定期チェックで更新されます。',
+  refresh_no_rounds: '再確認が無効になっている',
+  refresh_sends_data: 'ステップがデータを送信する',
+  refresh_limited: '追加のチェックが制限されている',
 };

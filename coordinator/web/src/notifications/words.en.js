@@ -171,7 +171,7 @@ export default {
   'h_routes.services': 'Only monitors of these services.',
   'h_routes.labels': 'Only monitors with all of these labels.',
   'l_routes.reasons': 'Reasons',
-  'h_routes.reasons': 'Codes such as dns.timeout, classes such as dns.*, or blocked when all seats get status 403 or 429.',
+  'h_routes.reasons': 'Codes such as dns.timeout, classes such as dns.*, or blocked when all probes get status 403 or 429.',
   'l_routes.default': 'Default route',
   'h_routes.default': 'For alerts that match no other route.',
   'h_routes.at': 'When the hours begin, such as 18:00.',

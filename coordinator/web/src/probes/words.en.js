@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 export default {
   probe_add: 'Add a probe',
-  probe_region_hint: 'Where the probe runs, such as tokyo. Each region has one vote. A new name creates the region.',
+  probe_region_hint: 'Where the probe runs, such as tokyo. A new name creates the region.',
   probe_two_regions:
     'With two regions, both must agree that a monitor is down: while one is offline, an outage is only undetermined. With three, one may fail.',
   probe_name_hint: 'Default: {name}',
@@ -9,17 +9,17 @@ export default {
   probe_token:
     'Write this token into the token_file of {name}. It is shown only once. With a door in coordinator.yml, a probe joins with one command instead.',
   probe_waiting: 'Waiting for {name}…',
-  probe_votes: '{name} votes.',
+  probe_votes: '{name} is active.',
   probe_drain: 'Drain',
   probe_undrain: 'Return to service',
   probe_drain_hint: 'A drained probe keeps only checks that no other can take, and its absence causes no alert.',
   probe_renew: 'New token',
   probe_renew_hint: 'Disconnects the probe until it joins again with the new line.',
   probe_revoke: 'Revoke',
-  probe_revoke_hint: 'Invalidates its token. Its votes no longer count.',
+  probe_revoke_hint: 'Invalidates its token. Its results no longer count.',
   probe_remove_hint: 'Removes the probe. To use its host again, add it as a new probe.',
   probe_manage: 'Manage',
-  probe_regions_none: 'Each region has one vote. Adding a probe creates its region.',
+  probe_regions_none: 'Adding a probe creates its region.',
   enrol_none: 'With an enrolment key, probes register themselves, for example in containers.',
   enrol_title: 'Enrolment keys',
   enrol_create: 'Create an enrolment key',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 export default {
   probe_add: 'プローブを追加',
-  probe_region_hint: 'プローブを置く場所（例: tokyo）。投票はリージョンごとに1票です。新しい名前ならリージョンを作成します。',
+  probe_region_hint: 'プローブを動かす場所です（例：tokyo）。新しい名前を入力するとリージョンが作成されます。',
   probe_two_regions:
     'リージョンが2つの場合、ダウンの判定には両方の一致が必要です。片方がオフラインの間は障害を判定できません。3つあれば1つが停止しても判定できます。',
   probe_name_hint: '既定値: {name}',
@@ -9,17 +9,17 @@ export default {
   probe_token:
     'このトークンを {name} の token_file に書き込んでください。表示は今回だけです。coordinator.yml に door を設定すると、コマンド1つで参加できます。',
   probe_waiting: '{name} の接続を待っています…',
-  probe_votes: '{name} が投票しています。',
+  probe_votes: '{name} は稼働中です。',
   probe_drain: '運用から外す',
   probe_undrain: '運用に戻す',
   probe_drain_hint: '運用から外したプローブは代わりのないチェックだけを続け、不在でもアラートを出しません。',
   probe_renew: 'トークンを再発行',
   probe_renew_hint: '新しい行で参加し直すまで、プローブは切断されます。',
   probe_revoke: '失効させる',
-  probe_revoke_hint: 'トークンを無効にします。このプローブの票は数えません。',
+  probe_revoke_hint: 'トークンを無効にします。このプローブの結果は使われなくなります。',
   probe_remove_hint: 'プローブを削除します。同じホストを再び使うには、新しいプローブとして追加してください。',
   probe_manage: '管理',
-  probe_regions_none: '各リージョンが 1 票を持ちます。プローブを追加すると、そのリージョンも作成されます。',
+  probe_regions_none: 'プローブを追加すると、そのリージョンが作成されます。',
   enrol_none: '登録キーを使うと、コンテナなどのプローブが自動で登録されます。',
   enrol_title: '登録キー',
   enrol_create: '登録キーを作成',

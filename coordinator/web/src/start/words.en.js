@@ -14,7 +14,7 @@ export default {
   first_import: 'or import from Uptime Kuma and other systems on the command line:',
   step_all: 'First steps',
   step_probes: 'Add probes',
-  step_probes_hint: '{n} of {of} regions vote. With three, one faulty region causes no false alert.',
+  step_probes_hint: '{n} of {of} regions are active. With three, one faulty region causes no false alert.',
   step_monitor_hint: 'Paste a URL, and see the result from each region.',
   step_done: 'Done',
   step_dismiss: 'Hide',

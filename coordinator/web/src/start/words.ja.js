@@ -14,7 +14,7 @@ export default {
   first_import: 'か、Uptime Kuma などからコマンドラインでインポートできます：',
   step_all: 'はじめに',
   step_probes: 'プローブを追加',
-  step_probes_hint: '{of}リージョン中{n}が投票中。3つあれば、1つのリージョンの不調で誤報は出ません。',
+  step_probes_hint: '{of}リージョン中{n}が稼働中。3つあれば、1つのリージョンの不調で誤報は出ません。',
   step_monitor_hint: 'URLを貼り付けると、各リージョンの結果がわかります。',
   step_done: '完了',
   step_dismiss: '非表示',

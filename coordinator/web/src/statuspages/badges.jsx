@@ -5,8 +5,11 @@ import { useAnswer } from '../answer.js';
 import { get } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { t } from '../i18n.js';
+import { where } from '../place.js';
 import { Copy } from '../ui/copy.jsx';
 import { Field } from '../ui/field.jsx';
+import { Loading } from '../ui/loading.jsx';
+import { PageHeader } from '../ui/page_header.jsx';
 import { Panel } from '../ui/panel.jsx';
 /** @import { Api } from '../types' */
 /** @import { Page } from './types' */
@@ -16,7 +19,7 @@ const titleOf = ({ component, group, days }) =>
   t(days ? 'sp_badge_uptime' : 'sp_badge_state', { name: group ? `${group} / ${component}` : component, n: days ?? 0 });
 
 /** @param {{ id: string, page: Page }} props */
-export function Badges({ id, page }) {
+function Picker({ id, page }) {
   const { value, error } = useAnswer(() => get(`/status-pages/${id}/badges`), [id, page.url]);
   const [chosen, choose] = useState('');
   const options = [
@@ -25,7 +28,7 @@ export function Badges({ id, page }) {
   ];
   const { value: url, text } = options.find((x) => x.value === chosen) ?? options[0];
   return (
-    <Panel id="sp-badges" title={t('sp_badges')} description={t('sp_badges_about')}>
+    <Panel id="sp-badges" title={page.title ?? page.name} description={t('sp_badges_about')}>
       <Problem error={error} />
       <Field label={t('sp_badge')} options={options} value={url} write={choose} />
       <p>
@@ -34,5 +37,18 @@ export function Badges({ id, page }) {
       </p>
       <Copy text={`[![${text.replace(/[\\[\]<>`*_&|]/g, '\\$&')}](${url})](${page.url})`} />
     </Panel>
+  );
+}
+
+/** A private page offers none, because the URL of a badge would reveal that of the page. @param {{ name: string }} props */
+export function Badges({ name }) {
+  const id = encodeURIComponent(name);
+  const { value: page, error } = useAnswer(() => get(`/status-pages/${id}`), [id]);
+  return (
+    <>
+      <PageHeader title={t('sp_badges')} back={{ href: where({ badges: '' }), text: t('s_pages') }} />
+      <Problem error={error} />
+      {page ? !page.private && <Picker {...{ id, page }} /> : !error && <Loading />}
+    </>
   );
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// The incidents, subscribers and badges of a status page.
+// The incidents and subscribers of a status page.
 import { ExternalLink } from 'lucide';
 import { useEffect, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
@@ -14,7 +14,6 @@ import { Button } from '../ui/button.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Panel } from '../ui/panel.jsx';
-import { Badges } from './badges.jsx';
 import { Incidents } from './incidents/list.jsx';
 /** @import { Page, Subscriber } from './types' */
 
@@ -69,7 +68,6 @@ export function Manage({ name }) {
         <div class="stack">
           <Incidents {...{ page, show }} />
           {may('editor') && <Subscribers {...{ id, page }} />}
-          {!page.private && <Badges {...{ id, page }} />}
         </div>
       )}
     </>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// The list of status pages and their editor. ?page=NAME shows the incidents and subscribers of one.
+// The list of status pages and their editor. ?page=NAME shows the incidents and subscribers of one, and ?badges=NAME its badges.
 import { identifierOf } from '../forms/identifier.js';
 import { InheritedZone } from '../forms/inherited_zone.jsx';
 import { ObjectPage } from '../forms/object_page.jsx';
@@ -8,6 +8,7 @@ import { t } from '../i18n.js';
 import { ownOrganization } from '../organizations.js';
 import { place, where } from '../place.js';
 import { Button } from '../ui/button.jsx';
+import { Badges } from './badges.jsx';
 import { ImageInput } from './image.jsx';
 import { Manage } from './manage.jsx';
 import { Preview } from './preview.jsx';
@@ -56,12 +57,19 @@ const KIND = {
       <bdi>{p.url}</bdi>
     </a>,
   ],
-  actions: (p) => <Button href={where({ page: p.name })}>{t('sp_manage')}</Button>,
+  actions: (p) => (
+    <>
+      <Button href={where({ page: p.name })}>{t('sp_manage')}</Button>
+      {!p.private && <Button href={where({ badges: p.name })}>{t('sp_badges')}</Button>}
+    </>
+  ),
   beside: (value) => <Preview value={value} />,
 };
 
 export function StatusPages() {
   const name = place.value.searchParams.get('page');
+  const badges = place.value.searchParams.get('badges');
+  if (badges) return <Badges key={badges} name={badges} />;
   const fresh = { organization: ownOrganization.value };
   // A stored page shows its title apart from its name, because an empty title means that of the organization.
   const named = place.value.searchParams.has('new') ? NAMING : undefined;

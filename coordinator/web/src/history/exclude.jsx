@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: MIT
+// Excludes one outage of a monitor from reports, such as a false one.
+import { useState } from 'preact/hooks';
+import { send } from '../api.js';
+import { Form, useRefusal } from '../forms/form.jsx';
+import { t } from '../i18n.js';
+import { Badge } from '../ui/badge.jsx';
+import { Button } from '../ui/button.jsx';
+import { Dialog, DialogActions } from '../ui/dialog.jsx';
+import { Field } from '../ui/field.jsx';
+import { Switch } from '../ui/switch.jsx';
+import { minute } from './chart.jsx';
+/** @import { Monitor } from '../types' */
+
+/** @typedef {{ m: Monitor, from: string, to: string }} Outage */
+
+/** @param {Outage & { onClose: () => void, onDone: () => void }} props */
+function ExcludeDialog({ m, from, to, onClose, onDone }) {
+  const [reason, setReason] = useState(''),
+    [isPublic, setPublic] = useState(false),
+    [busy, setBusy] = useState(false),
+    refusal = useRefusal();
+  const submit = () => {
+    setBusy(true);
+    send('POST', '/exclusions', { organization: m.organization, monitors: [m.id ?? ''], from, to, reason, status_pages: isPublic }).then(
+      onDone,
+      (refused) => {
+        refusal.fail(refused);
+        setBusy(false);
+      },
+    );
+  };
+  return (
+    <Dialog title={t('exclusion_create')} onClose={onClose}>
+      <Form refusal={refusal} submit={submit}>
+        <p class="dialog-about">
+          <bdi>{m.name}</bdi> · {minute(from)} – {minute(to)}
+        </p>
+        <Field label={t('why')} hint={t('h_exclusion.reason')} required value={reason} write={setReason} error={refusal.say('reason')} />
+        <Switch label={t('l_exclusion.status_pages')} checked={isPublic} onChange={setPublic} />
+        <DialogActions onCancel={onClose}>
+          <Button primary type="submit" busy={busy}>
+            {t('outage_exclude')}
+          </Button>
+        </DialogActions>
+      </Form>
+    </Dialog>
+  );
+}
+
+/** @param {Outage} props */
+export function Exclude(props) {
+  const [isOpen, setOpen] = useState(false),
+    [isDone, setDone] = useState(false);
+  if (isDone) return <Badge>{t('report_not_counted')}</Badge>;
+  return (
+    <>
+      <Button compact onClick={() => setOpen(true)}>
+        {t('outage_exclude')}
+      </Button>
+      {isOpen && <ExcludeDialog {...props} onClose={() => setOpen(false)} onDone={() => setDone(true)} />}
+    </>
+  );
+}
