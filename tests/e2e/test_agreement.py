@@ -397,7 +397,7 @@ def test_agreement_dashboard(lab):
     differs, changed = (wait_for(lambda: c.alerts(kind=kind), kind, 60)[0]["case"] for kind in ("differs", "changed"))
     for path in (f"alerts/{differs}", f"monitors/{monitor}"):
         browser.open(f"http://127.0.0.1:{c.port}/{path}")
-        browser.wait_text("main", '2 of 3 seats see "<b>42</b>"; others: "41"', 60)
+        browser.wait_text("main", '2 of 3 regions see "<b>42</b>"; others: "41"', 60)
     look(browser, "agreement-monitor")
     browser.open(f"http://127.0.0.1:{c.port}/alerts/{changed}")
     browser.wait_text("main", 'in place of "41"', 60)

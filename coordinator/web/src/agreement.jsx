@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 import { t } from './i18n.js';
+import { withNoun } from './one_seat/one_seat.js';
 /** @import { Agreement as Findings } from './types' */
 
 /** The coordinator's sentences about the values of expect.same. @param {{ of?: Findings }} props */
@@ -9,7 +10,7 @@ export const Agreement = ({ of }) =>
       <h2 id="agreement">{t('agreement')}</h2>
       {of.findings.map((f) => (
         <p key={f.words}>
-          <bdi>{f.words}</bdi>
+          <bdi>{withNoun(f.words)}</bdi>
         </p>
       ))}
     </section>

@@ -4,6 +4,8 @@ import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get } from '../api.js';
 import { number, t } from '../i18n.js';
+import { withNoun } from '../one_seat/one_seat.js';
+import { nounOf } from './unit.js';
 /** @import { Timed, Whole } from './types' */
 
 /** A URL ends before white space, Japanese text, and the punctuation that follows it. */
@@ -54,7 +56,9 @@ export function SlowPhase({ a }) {
 /** The sentence of `quorate explain`, which exists in English only. @param {{ id: string }} props */
 function Sentence({ id }) {
   const { value, error } = useAnswer(() => get(`/alerts/${id}/explain`), [id]);
-  return value ? <p lang="en">{value.sentence}</p> : <p class="quiet">{error || t('loading')}</p>;
+  if (!value) return <p class="quiet">{error || t('loading')}</p>;
+  const noun = nounOf(value.opening?.votes);
+  return <p lang="en">{withNoun(value.sentence, noun).replace('. All seats were', `. All ${noun}s were`)}</p>;
 }
 
 /** How the quorum decided; it is requested when somebody opens it. @param {{ id: string }} props */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The panels at the end of a monitor's page: its evidence, past alerts, recipients and settings.
 import { Runbook } from '../alert/cause.jsx';
-import { unitOf, withUnit } from '../alert/unit.js';
+import { nounOf, unitOf, withUnit } from '../alert/unit.js';
 import { kindOf, lastedOf, signOf } from '../alerts.jsx';
 import { useAnswer } from '../answer.js';
 import { get } from '../api.js';
@@ -17,7 +17,7 @@ import { Panel } from '../ui/panel.jsx';
 import { CertificateChain, FailedRequests, Redirects, Steps } from './chains.jsx';
 import { Measures, measuresOf } from './measures.jsx';
 import { RecipientList } from './recipient_list.jsx';
-import { withoutSeats } from '../one_seat/one_seat.js';
+import { withNoun, withoutSeats } from '../one_seat/one_seat.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Alert, Explanation, Monitor, Result } from '../types' */
 
@@ -155,7 +155,7 @@ export function Details({ m, e, results, memo }) {
             .filter((f) => !hasOneSeat.value || f.what !== 'few_seats')
             .map((f) => (
               <p key={f.words}>
-                <bdi>{hasOneSeat.value ? withoutSeats(f.words) : f.words}</bdi>
+                <bdi>{hasOneSeat.value ? withoutSeats(f.words) : withNoun(f.words, nounOf(e.votes))}</bdi>
               </p>
             ))}
         </Panel>

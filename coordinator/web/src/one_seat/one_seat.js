@@ -46,9 +46,12 @@ const REWORDINGS = [
 /** @param {string} text */
 export const withoutSeats = (text) => REWORDINGS.reduce((out, [part, plain]) => out.replace(part, plain), text);
 
-/** TEXT, the reason of A, without seats and votes if it has one seat. Otherwise its first count is one of NOUNs; a target's text can follow. @param {{ kind: string, severity: string }} a @param {string} text @param {{ seats?: number, votes?: Votes, noun?: string }} [evidence] */
-export function plainReason(a, text, { seats, votes, noun = 'region' } = {}) {
-  if ((seats ?? probedRegions.value) > 1) return text.replace(/(?<=(\d of|of the) \d+ |without the )seat/, noun);
+/** Says NOUN for the seats of a reason. A target's text can follow, so only their first mention changes. @param {string} text */
+export const withNoun = (text, noun = 'region') => text.replace(/(?<=(of|of the|than) \d+ |without the |^no )seat/, noun);
+
+/** TEXT, the reason of A, without seats and votes if it has one seat. @param {{ kind: string, severity: string }} a @param {string} text @param {{ seats?: number, votes?: Votes, noun?: string }} [evidence] */
+export function plainReason(a, text, { seats, votes, noun } = {}) {
+  if ((seats ?? probedRegions.value) > 1) return withNoun(text, noun);
   if (a.kind === 'undetermined' && a.severity !== 'critical') return silenceWords(votes);
   return withoutSeats(text);
 }
