@@ -75,23 +75,22 @@ static enum refresh_outcome order_round(struct watched_monitor *wd)
 							       : REFRESH_LIMITED;
 }
 
-static bool is_repaired(const struct refresh *refresh, const struct watch *w)
+static bool most_work(const struct refresh *refresh)
 {
-	return w->down && refresh->n_working > refresh->n_down;
+	return refresh->n_working > refresh->n_down;
 }
 
 enum refresh_outcome refresh_request(
 	const struct refresh *refresh, struct verdicts *v, const struct id *monitor)
 {
-	struct watched_monitor *wd = verdicts_find(v, monitor);
-
 	if (refresh->n_working + refresh->n_down == 0)
 		return REFRESH_NO_RESULTS;
+	struct watched_monitor *wd = verdicts_find(v, monitor);
 	if (!wd || wd->n_seated == 0)
 		return REFRESH_INACTIVE;
 	/* The votes can agree with the results although their confirmation has failed. */
 	bool is_unconfirmed = !wd->w->down && refresh->n_down >= wd->w->rule.quorum.down;
-	bool is_outdated = is_repaired(refresh, wd->w) && wd->w->turning;
+	bool is_outdated = wd->w->down && wd->w->turning && most_work(refresh);
 	return refresh->differs || is_unconfirmed || is_outdated ? order_round(wd)
 								 : REFRESH_UNCHANGED;
 }
@@ -99,8 +98,8 @@ enum refresh_outcome refresh_request(
 void refresh_request_if_repaired(
 	const struct refresh *refresh, struct verdicts *v, const struct id *monitor)
 {
-	struct watched_monitor *wd = verdicts_find(v, monitor);
+	struct watched_monitor *wd = most_work(refresh) ? verdicts_find(v, monitor) : NULL;
 
-	if (wd && is_repaired(refresh, wd->w))
+	if (wd && wd->w->down)
 		(void)order_round(wd);
 }
