@@ -10,9 +10,6 @@
 
 #include <string.h>
 
-const char *const refresh_outcome_names[] = {"requested", "unchanged", "no_results", "inactive",
-	"confirming", "no_rounds", "sends_data", "limited", NULL};
-
 static bool value_differs(const struct watched_monitor *wd, int voter, const struct result *r)
 {
 	const struct comparison *c = agreements_get_comparison(wd);

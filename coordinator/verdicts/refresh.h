@@ -6,19 +6,8 @@
 #ifndef QUORATE_VERDICTS_REFRESH_H
 #define QUORATE_VERDICTS_REFRESH_H
 
+#include "coordinator/core/refresh_outcome.h"
 #include "coordinator/verdicts/verdicts.h"
-
-enum refresh_outcome {
-	REFRESH_REQUESTED,
-	REFRESH_UNCHANGED,  /* the results agree with the votes */
-	REFRESH_NO_RESULTS, /* no probe could run the manual check */
-	REFRESH_INACTIVE,   /* the monitor is paused, or has no voters */
-	REFRESH_CONFIRMING, /* a confirmation is already running */
-	REFRESH_NO_ROUNDS,  /* the monitor has `rounds: 0` */
-	REFRESH_SENDS_DATA, /* its steps change the target */
-	REFRESH_LIMITED     /* a budget, or the pace of its target, allows no extra checks */
-};
-extern const char *const refresh_outcome_names[];
 
 /* The results of one manual check. It starts zeroed. */
 struct refresh {
