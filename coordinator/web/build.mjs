@@ -6,8 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
-import { bundleOptions } from './bundle.mjs';
-import { readWords } from './words.mjs';
+import { bundleOptions, laterWords } from './bundle.mjs';
 
 /** Compressed bytes that a browser loads before it shows the first page: scripts, styles and the texts of the longest language. */
 const BUDGET = 78_000;
@@ -40,11 +39,11 @@ const needed = (path) => [
 ];
 const first = needed(Object.keys(metafile.outputs).find((path) => metafile.outputs[path].entryPoint === 'src/app.jsx') ?? '');
 
-const later = await readWords('src/editor', 'en');
+const later = await laterWords('src', 'en');
 for (const [path, { inputs }] of Object.entries(metafile.outputs))
   for (const source of first.includes(basename(path)) ? Object.keys(inputs).filter((x) => x.startsWith('src/')) : [])
     for (const [, key] of readFileSync(source, 'utf8').matchAll(/(?:\bt\(|title: |group: )'([\w.]+)'/g))
-      if (key in later) throw new Error(`${source} is part of the first page, which does not load the editor's text ${key}`);
+      if (key in later) throw new Error(`${source} is part of the first page, which does not load the text ${key}`);
 
 /** @type {{ name: string, data: Uint8Array, packed: boolean }[]} */
 const files = [{ name: 'icon.svg', data: readFileSync('src/icon.svg'), packed: false }];

@@ -7,10 +7,16 @@ import { filesBelow, readWords } from './words.mjs';
 const catalogue = (words) => `const texts = ${JSON.stringify(Object.values(words))};
 export default Object.fromEntries(${JSON.stringify(Object.keys(words).join('|'))}.split('|').map((key, i) => [key, texts[i]]))`;
 
-/** The monitor editor has a third of all texts, so they are loaded with the other pages. @param {string} folder @param {string} path */
+/** The first page needs none of these texts, so they are loaded with the other pages. @param {string} folder @param {string} language */
+export const laterWords = async (folder, language) => ({
+  ...(await readWords(resolve(folder, 'editor'), language)),
+  ...(await readWords(resolve(folder, 'statuspages'), language)),
+});
+
+/** The editor's catalogue gets the later texts, and the main one all others. @param {string} folder @param {string} path */
 async function wordsFor(folder, path) {
   const language = path.split('.').at(-2) ?? '',
-    later = await readWords(resolve(folder, 'editor'), language);
+    later = await laterWords(folder, language);
   if (basename(dirname(path)) === 'editor') return later;
   return Object.fromEntries(Object.entries(await readWords(folder, language)).filter(([key]) => !(key in later)));
 }
