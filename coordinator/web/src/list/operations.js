@@ -33,15 +33,16 @@ async function read(m, values) {
 /** @param {(stored: Api<'monitor'>, values: Values) => object} changes @returns {Operation['run']} */
 const edit =
   (changes) =>
-  async ([m], values) => {
+  async ([m], values, note) => {
     const stored = await read(m, values);
-    return send(
+    const { warnings = [] } = await send(
       'PUT',
       `/monitors/${m.id}`,
       /** @type {Input<'monitor'>} */ ({ ...stored, ...changes(stored, values) }),
       undefined,
       unlessChanged(stored),
     );
+    for (const { message } of warnings) note(m, message);
   };
 
 /** @param {Api<'monitor'>} stored @param {Values} values */
