@@ -17,7 +17,6 @@ from test_dashboard import log_in
 
 DAY, UP, DOWN = 86400, 1, 3
 ROUNDS, USABLE_S, SORT_S, TURN_MS = 5, 1.0, 0.5, 100
-SORTED = ("state", "response", "availability")
 HAS_FIGURES = "document.querySelector('.monitors[aria-busy=false] .l-day svg')"
 
 
@@ -68,9 +67,11 @@ def main() -> None:
         usable_s = statistics.median(times)
         b.tell("open the list, until its rows have their figures", f"{usable_s:.2f} s")
         # Each of these columns needs other figures than the one before it, so every click makes its request again.
-        sorts = [[seconds_to_sort(browser, column) for column in SORTED] for _ in range(ROUNDS)]
+        # The columns of the regions replace that of the response time if both do not fit.
+        columns = ("state", "response" if browser.run("return Boolean(document.querySelector('thead .l-response'))") else "region", "availability")
+        sorts = [[seconds_to_sort(browser, column) for column in columns] for _ in range(ROUNDS)]
         sort_s = [statistics.median(of_column) for of_column in zip(*sorts)]
-        for column, took in zip(SORTED, sort_s):
+        for column, took in zip(columns, sort_s):
             b.tell(f"sort by {column}", f"{took:.2f} s")
         last = f"document.querySelector('[aria-rowindex=\"{b.monitors + 1}\"] .l-day svg')"
         b.tell("scroll to the end, until its rows have their figures", f"{seconds_until(browser, last, 'scrollTo(0, 1e9)'):.2f} s")
