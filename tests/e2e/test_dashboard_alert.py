@@ -33,7 +33,7 @@ def test_dashboard_alert(lab: Lab) -> None:
     equal(browser.text(".response").strip(), "200 welcome to the shop", "the response")
     equal(browser.run("return document.querySelectorAll('[aria-labelledby=votes] tr').length"), 1, "the rows of three equal votes")
     open_details(browser, "Why the alert opened")
-    browser.wait_text(".decision", c.api.must("GET", f"{V1}/alerts/{case}/explain")["sentence"])
+    browser.wait_text(".decision", c.api.must("GET", f"{V1}/alerts/{case}/explain")["sentence"].replace(" seats ", " regions "))
     choose(browser, "Mute")
     fill(browser, "Reason", "known")
     press(browser, "Mute", "dialog")

@@ -14,7 +14,7 @@ export default {
   outages_title: 'Outages in the last {n} days',
   outages_degraded: 'Degraded for {time} in total, most recently on {at}. This does not count as downtime.',
   outages_degraded_now: 'Degraded now, and for {time} in total. This does not count as downtime.',
-  outages_none: 'No outage confirmed by the quorum.',
+  outages_none: 'No confirmed outage.',
   outages_ongoing: '{time} so far',
   outages_earlier: 'Show earlier outages',
   outages_more: '{n} earlier {n|outage is|outages are} not shown.',
