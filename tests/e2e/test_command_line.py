@@ -87,6 +87,7 @@ def test_unused_options_of_daemons(lab: Lab) -> None:
     equal(errors(f"{tcp} --timeout 2s --count 2 --interval 100ms -z"), "", "warnings for options that take effect")
     for line in ("quorate-probe --zzz", "quorate-probe zzz", "quorate-coordinator zzz", "quorate-coordinator backup"):
         equal(len(errors(line).splitlines()), 2, f"lines of {line}")
+    check("'rollback' must come before the options" in errors(f"quorate-coordinator -c {conf} rollback"), "a command after an option")
 
 
 # What is typed, and the line after completion.
