@@ -13,6 +13,8 @@
 #include "proto/policy.h"
 
 #define CHANNEL_WHY_SIZE 256
+/* A flag of the field with the receiver's URL, unless that field has the name of its type. */
+#define CHANNEL_RECEIVER_URL 0x20000u
 /* A call names the organizations of its alerts, so it covers the alerts of at most this many, unless they have one cause. */
 #define CALL_ORGANIZATIONS_MAX 3
 

@@ -30,10 +30,7 @@ static char *origin_of(const struct channel *c)
 	for (const struct field *f = type->fields; f < type->fields + type->n_fields; f++) {
 		const void *at = (const char *)c->conf->to.object + f->offset;
 		const char *value = f->type == FIELD_STRING ? *(char *const *)at : NULL;
-		bool is_url = (text_same(f->name, type->name) || text_same(f->name, "api_url") ||
-				      text_same(f->name, "events_url") ||
-				      text_same(f->name, "server_url") ||
-				      text_same(f->name, "endpoint")) &&
+		bool is_url = (text_same(f->name, type->name) || f->flags & CHANNEL_RECEIVER_URL) &&
 			      url_is_http(value);
 
 		if (!value || !(is_url || text_same(f->name, "server")) ||

@@ -46,7 +46,7 @@ static const struct field option_fields[] = {
 	{.name = "access_key", .type = FIELD_STRING, .offset = OPTION(access_key), .flags = FIELD_REQUIRED, .min = 16, .max = 128,
 		.check = check_access_key, .doc = "The ID of an access key with the permission events:PutEvents."},
 	CHANNEL_SECRET_FIELDS("secret_key", OPTION(secret_key), CHANNEL_SECRET_REQUIRED, SECRET_MAX_BYTES, "The secret access key"),
-	{.name = "endpoint", .type = FIELD_STRING, .offset = OPTION(endpoint), .max = URL_MAX_BYTES, .check = post_check_url,
+	{.name = "endpoint", .type = FIELD_STRING, .offset = OPTION(endpoint), .flags = CHANNEL_RECEIVER_URL, .max = URL_MAX_BYTES, .check = post_check_url,
 		.doc = "Where events are sent, for a private endpoint. Default: that of the region."},
 };
 

@@ -43,7 +43,7 @@ static const struct field option_fields[] = {
 	CHANNEL_SECRET_FIELDS("private_key", OPTION(private_key), CHANNEL_SECRET_REQUIRED,
 		SECRET_MAX_BYTES - 1, "The private RSA key of the service account (PEM)"),
 	POST_API_URL_FIELD(OPTION(api_url), API_URL),
-	POST_URL_FIELD("auth_url", OPTION(auth_url), AUTH_URL, "The token endpoint."),
+	POST_URL_FIELD("auth_url", OPTION(auth_url), 0, AUTH_URL, "The token endpoint."),
 	NOTIFICATION_STYLE_FIELDS(OPTION(style)),
 	NOTIFICATION_TEXT_FIELD(OPTION(style)),
 };

@@ -37,7 +37,7 @@ static const char *const incidents_names[] = {"per_alert", "per_cause", NULL};
 static const struct field option_fields[] = {
 	{.name = "pagerduty", .type = FIELD_STRING, .offset = PAGER(key), .flags = FIELD_REQUIRED | FIELD_SECRET, .min = KEY_CHARS,
 		.max = KEY_CHARS, .doc = "The integration key (Events API v2) of a PagerDuty service."},
-	{.name = "events_url", .type = FIELD_STRING, .offset = PAGER(url), .fallback = "\"" EVENTS_URL "\"", .max = URL_MAX_BYTES,
+	{.name = "events_url", .type = FIELD_STRING, .offset = PAGER(url), .flags = CHANNEL_RECEIVER_URL, .fallback = "\"" EVENTS_URL "\"", .max = URL_MAX_BYTES,
 		.check = post_check_url,
 		.doc = "Where events are sent. Accounts in Europe: https://events.eu.pagerduty.com/v2/enqueue."},
 	{.name = "incidents", .type = FIELD_ENUM, .offset = PAGER(incidents), .names = incidents_names, .fallback = "\"per_alert\"",

@@ -40,13 +40,13 @@ struct post {
 int post_check_url(const void *value, const char **why);
 /* The row of a URL at the offset AT, whose default is the string literal USUAL. */
 // clang-format off
-#define POST_URL_FIELD(key, at, usual, words) \
-	{.name = (key), .type = FIELD_STRING, .offset = (at), .fallback = "\"" usual "\"", .max = URL_MAX_BYTES, \
+#define POST_URL_FIELD(key, at, its_flags, usual, words) \
+	{.name = (key), .type = FIELD_STRING, .offset = (at), .flags = (its_flags), .fallback = "\"" usual "\"", .max = URL_MAX_BYTES, \
 		.check = post_check_url, .doc = (words)}
-#define POST_API_URL_FIELD(at, usual) POST_URL_FIELD("api_url", at, usual, "Base URL of the service's API.")
+#define POST_API_URL_FIELD(at, usual) POST_URL_FIELD("api_url", at, CHANNEL_RECEIVER_URL, usual, "Base URL of the service's API.")
 /* The row of a service that users host themselves. */
 #define POST_SERVER_URL_FIELD(at, words) \
-	{.name = "server_url", .type = FIELD_STRING, .offset = (at), .flags = FIELD_REQUIRED, .min = 1, .max = URL_MAX_BYTES, \
+	{.name = "server_url", .type = FIELD_STRING, .offset = (at), .flags = FIELD_REQUIRED | CHANNEL_RECEIVER_URL, .min = 1, .max = URL_MAX_BYTES, \
 		.check = post_check_server_url, .doc = (words)}
 // clang-format on
 int post_check_server_url(const void *value, const char **why);
