@@ -8,6 +8,7 @@
 ## make lint            include rules, format, analyzers, Python, JavaScript, manual (LINT=quick: without the slow analyzers)
 ## make format          format the C sources and the dashboard
 ## make pages           write the parts of the manual that are generated from tables in the code
+## make manual          the manual as a searchable site in build/manual/
 ## make deb             Debian packages in build/deb/ (ARCH=arm64: cross-built)
 ## make install         into DESTDIR, under PREFIX; make uninstall removes the same files
 ## make clean           remove build/
@@ -99,7 +100,7 @@ help:
 
 # ---- dependencies: build/deps/NAME exists once PACKAGES_NAME were found, and build/deps/peers-SET once tests/systems/peers.sh has fetched SET
 .PRECIOUS: build/deps/%
-$(addprefix build/deps/peers-,basic more monitoring exporter quic apache acme servers logins pgbouncer registry bench counted): build/deps/peers-%: tests/systems/peers.sh | build/deps/demo
+$(addprefix build/deps/peers-,basic more monitoring exporter quic apache acme servers logins pgbouncer victoria registry bench counted): build/deps/peers-%: tests/systems/peers.sh | build/deps/demo
 	$(Q)sh tests/systems/peers.sh $* && touch $@
 build/deps/%: packaging/deps.sh $(filter-out $(BUILD)/%,$(MAKEFILE_LIST))
 	$(if $(PACKAGES_$*),,$(error no list PACKAGES_$*))
@@ -163,6 +164,8 @@ check:
 # ---- installing
 MAN_PAGES := $(wildcard docs/man/*.[1-8])
 man_path   = $(DESTDIR)$(PREFIX)/share/man/man$(subst .,,$(suffix $(1)))/$(notdir $(1))
+MANUAL     := $(patsubst docs/%,%,$(wildcard docs/*.md docs/*.png docs/*.json docs/reference/*))
+MANUAL_DIR  = $(DESTDIR)$(PREFIX)/share/doc/quorate/manual
 ZSH_COMPLETIONS ?= share/zsh/site-functions
 completion_bash := share/bash-completion/completions/quorate
 completion_zsh  := $(ZSH_COMPLETIONS)/_quorate
@@ -173,11 +176,15 @@ install: all
 	install -D -m 755 -t $(DESTDIR)$(PREFIX)/bin $(addprefix $(BUILD)/,$(PROGRAMS))
 	install -D -m 755 -t $(DESTDIR)$(PREFIX)/libexec/quorate $(addprefix cli/discover/discover-,aws docker kubernetes)
 	$(foreach page,$(MAN_PAGES),install -D -m 644 $(page) $(call man_path,$(page)) &&) true
+	$(foreach page,$(MANUAL),install -D -m 644 docs/$(page) $(MANUAL_DIR)/$(page) &&) true
 
 uninstall:
 	rm -f $(addprefix $(DESTDIR)$(PREFIX)/,$(PROGRAMS:%=bin/%) $(addprefix libexec/quorate/discover-,aws docker kubernetes) $(completion_bash) $(completion_zsh) $(completion_fish))
 	rm -f $(foreach page,$(MAN_PAGES),$(call man_path,$(page)))
-	[ ! -d $(DESTDIR)$(PREFIX)/libexec/quorate ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(PREFIX)/libexec/quorate
+	rm -f $(addprefix $(MANUAL_DIR)/,$(MANUAL))
+	for d in $(DESTDIR)$(PREFIX)/libexec/quorate $(MANUAL_DIR)/reference $(MANUAL_DIR) $(dir $(MANUAL_DIR)); do \
+		[ ! -d $$d ] || rmdir --ignore-fail-on-non-empty $$d; \
+	done
 
 clean:
 	rm -rf build

@@ -48,6 +48,9 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
       - run: make release HOMEPAGE="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" EARLIER=build/earlier
+      # A repository has one site on GitHub Pages, so a deployment of its own would erase the packages.
+      - if: steps.key.outputs.signed == 'true'
+        run: make manual HOMEPAGE="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" && cp -r build/manual build/release/apt/manual
       - uses: actions/upload-artifact@v7
         with:
           name: release

@@ -27,7 +27,7 @@ NOT_SHOWN = {"five seats, `second_opinion: false`", "five seats, one probe lies,
              "half fails, three probes", "half fails, five seats", "a quarter fails, three probes", "a quarter fails, five seats",
              "back end, three probes", "samples per monitor"}
 # Tables in which each column is a run of its own.
-PER_COLUMN = {"coordinator"}
+PER_COLUMN = {"coordinator", "capacity"}
 # The README's columns -> those of the arena
 SYSTEMS = [("three regions", "quorate-3"), ("one server", "quorate-1"), ("Prometheus, three regions", "prometheus-3")]
 # The README's rows -> the rows of the arena whose cells fill the text
@@ -39,9 +39,10 @@ MEASURED = [
 ]
 HEALTHY = ("That run is full of outages, which quorate confirms by extra checks. For [healthy HTTPS sites](docs/benchmarks.md#healthy-sites-beside-prometheus),\n"
            "it takes {} times the processor time of Prometheus with 40 monitors, and {} times with 1,000.\n")
-SIMULATION = ("A monitor wakes somebody needlessly {} times a year with one probe. With three probes it is {} times if their paths fail independently,\n"
-              "and {} times in the worst of the [harder worlds](docs/benchmarks.md#harder-worlds).\n"
-              "On [recorded Internet paths](docs/benchmarks.md#real-paths), {} wake-ups a year are doubtful with one probe, and {} with three.\n")
+SIMULATION = ("With one probe, a monitor wakes somebody {} times a year without a real outage of ten minutes. With three probes it is {} times if their\n"
+              "paths fail independently, and {} times in the worst [case of paths that fail together](docs/benchmarks.md#harder-worlds).\n"
+              "On [recorded Internet paths](docs/benchmarks.md#real-paths), one probe would have paged {} times a year while at least half of the other\n"
+              "locations reached the target. Three probes would have paged {} times.\n")
 
 
 def read(path: str) -> str:

@@ -67,6 +67,8 @@ NEEDS = {
     "ntfy": Need("the server ntfy, which micromamba installs", "build/ntfy/bin/ntfy", "build/ntfy/bin/ntfy"),
     "mysql": Need("MySQL, which micromamba installs", "build/mysql/bin/mysqld", "build/mysql/bin/mysqld"),
     "pgbouncer": Need("PgBouncer", "build/deps/peers-pgbouncer", "build/peers-pgbouncer/bin/pgbouncer"),
+    "victoria": Need("VictoriaMetrics", "build/deps/peers-victoria", "build/peers-victoria/bin/victoria-metrics"),
+    "manual": Need("the manual as a site", "manual", "build/manual/index.html"),
     "current_postgresql": Need("a current PostgreSQL, which micromamba installs", "build/postgresql/bin/postgres", "build/postgresql/bin/postgres"),
     "uml": Need("User-Mode Linux", "build/deps/long"),
     "released": Need("the newest released version, or all with FULL=1", "released", "build/released"),

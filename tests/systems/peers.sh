@@ -13,6 +13,7 @@
 #   servers     servers of mail, files, directories and databases, in build/peers-servers/root
 #   logins      sshd, TigerVNC and fail2ban, in build/peers-logins/root
 #   pgbouncer   PgBouncer, in build/peers-pgbouncer/bin
+#   victoria    VictoriaMetrics, in build/peers-victoria/bin
 #   registry    the registry of container images, in build/peers-registry/bin
 #   bench       what only `make bench` runs, in build/peers-bench/bin
 #   counted     the kernel of the machine that counts instructions (tests/bench/counted.py), in build/peers-counted/root
@@ -39,13 +40,14 @@ acme) packages="pebble" linked="bin/pebble bin/pebble-challtestsrv" ;;
 bench) packages="prometheus-blackbox-exporter fping" linked="bin/prometheus-blackbox-exporter bin/fping" ;;
 logins) packages="openssh-server tigervnc-standalone-server fail2ban" ;;
 pgbouncer) packages="pgbouncer" wrapped="sbin/pgbouncer" ;;
+victoria) packages="victoria-metrics" linked="bin/victoria-metrics" ;;
 registry) packages="docker-registry" linked="bin/docker-registry" ;;
 counted) packages=busybox-static meta=linux-image-amd64 ;;
 servers) # run where they were built for, in a mount namespace
     meta="postgresql postgresql-client" rival=postfix
     packages="exim4-daemon-light dovecot-core dovecot-imapd dovecot-pop3d dovecot-lmtpd dovecot-managesieved dovecot-sieve vsftpd slapd
         mariadb-server-core prosody lua5.4 lua-unbound patroni python3-etcd" ;;
-*) echo "$0: no set '$set'; accepted: basic, more, monitoring, exporter, quic, apache, acme, servers, logins, pgbouncer, registry, bench, counted" >&2; exit 2 ;;
+*) echo "$0: no set '$set'; accepted: basic, more, monitoring, exporter, quic, apache, acme, servers, logins, pgbouncer, victoria, registry, bench, counted" >&2; exit 2 ;;
 esac
 
 fail() { echo "$0: $1" >&2; exit 1; }
