@@ -66,7 +66,7 @@ struct coordinator {
 	const char *backup_problem;
 	/* Which notification the watchdog finds overdue; NULL: none. */
 	const char *overdue_problem;
-	/* The shared database has not responded for a long time, so notifications of new outages are sent
+	/* The shared database has not responded for a long time, so confirmed outages are notified
 	 * from memory. */
 	bool tells_from_memory;
 	/* Why no other coordinator would take over; NULL: one would, or this one works alone on purpose. */

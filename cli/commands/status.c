@@ -129,7 +129,7 @@ static void print_troubles(struct cli *cli, const json_t *status)
 	evidence_line(cli, "standby", value_text(status, "standby.problem", NULL));
 	if (json_is_true(value_at(status, "standby.from_memory")))
 		evidence_line(cli, "database",
-			"it does not respond: new outages are reported from memory, and all other messages wait");
+			"it does not respond: confirmed outages are notified from memory, and all other messages wait");
 	evidence_line(cli, "overdue", value_text(status, "outbox.overdue", NULL));
 	if (pending > 0 || dead > 0)
 		evidence_printf(cli, "messages",

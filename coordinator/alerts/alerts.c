@@ -484,12 +484,14 @@ void alerts_each_lasting(const struct alerts *a, enum alert_subject about, each_
 	each_in(&a->dismissed, about, fn, arg);
 }
 
-void alerts_each_outage(const struct alerts *a, int64_t since_ms,
-	void (*fn)(void *arg, const struct id *monitor, const char *alert), void *arg)
+void alerts_each_outage(const struct alerts *a,
+	void (*fn)(void *arg, const struct id *monitor, const char *alert, enum alert_kind kind),
+	void *arg)
 {
 	char text[ID_TEXT_SIZE];
 
 	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
-		if (alert->kind == ALERT_DOWN && alert->opened_at_ms >= since_ms)
-			fn(arg, &alert->subject, id_format(&alert->doc.id, text));
+		if (alert_traits(alert->kind)->relation == RELATION_OUTAGE ||
+			alert_traits(alert->kind)->relation == RELATION_PART)
+			fn(arg, &alert->subject, id_format(&alert->doc.id, text), alert->kind);
 }

@@ -142,9 +142,10 @@ void alerts_record_outage(struct alerts *a, const struct id *monitor, bool down)
  * recipients that the routes name now. Each call reviews a few alerts, and returns whether more remain.
  * After the last alert it starts over; a pass should begin about once a second. */
 bool alerts_review(struct alerts *a, int64_t wall_ms);
-/* Calls FN for each open alert about a monitor that has been down since SINCE_MS or later. ALERT is its id. */
-void alerts_each_outage(const struct alerts *a, int64_t since_ms,
-	void (*fn)(void *arg, const struct id *monitor, const char *alert), void *arg);
+/* Calls FN for each open alert that can carry the page for an outage. ALERT is its id. */
+void alerts_each_outage(const struct alerts *a,
+	void (*fn)(void *arg, const struct id *monitor, const char *alert, enum alert_kind kind),
+	void *arg);
 /* The state that another run needs to continue MONITOR's open down alert; a new reference. NULL: there is
  * no such alert. */
 json_t *alerts_snapshot(struct alerts *a, const struct id *monitor);

@@ -12,8 +12,6 @@
 #include <stdlib.h>
 
 #define LOOK_MS 500
-/* The message about an outage from just before may still have waited. */
-#define BEFORE_MS 60000
 /* For tests, which need not wait for so long: the time after which outages are told. */
 #define TEST_SETTING "QUORATE_TEST_WITHOUT_DATABASE_MS"
 
@@ -31,14 +29,20 @@ static int64_t answered_at_ms(struct without_database *w, int64_t now_ms)
 		       : at_ms;
 }
 
-static void consider(void *arg, const struct id *monitor, const char *alert)
+/* The alert may be older than the failure of the database, and still have a page to send. */
+static void consider(void *arg, const struct id *monitor, const char *alert, enum alert_kind kind)
 {
 	const struct without_database *w = arg;
 	const struct coordinator *c = w->c;
 	bool confirmed =
-		notify_has_news(c->notify, alert) &&
+		json_object_get(w->news, alert) &&
 		verdicts_confirm_down(c->verdicts, monitor, w->away.since_ms + w->rules.tell_ms);
 
+	if (kind != ALERT_DOWN) { /* only a down alert can have a snapshot */
+		if (confirmed)
+			notify_tell_from_memory(c->notify, alert);
+		return;
+	}
 	/* The snapshot goes first, so that no receiver knows of a case that a failover would lose. */
 	if (confirmed || alert_snapshots_have(w->snapshots, alert))
 		alert_snapshots_record(w->snapshots, alerts_snapshot(c->alerts, monitor));
@@ -55,7 +59,7 @@ static void note(struct without_database *w, bool tells)
 	c->tells_from_memory = tells;
 	if (tells)
 		log_warning(
-			"coordinator.without_database detail=\"new outages are notified from memory; all other messages wait\"");
+			"coordinator.without_database detail=\"confirmed outages are notified from memory; all other messages wait\"");
 	else
 		log_info("coordinator.with_database");
 }
@@ -78,7 +82,9 @@ static void look(void *arg)
 	fleet_counts(c->fleet, &fleet);
 	if (fleet.sessions > 0) /* otherwise another coordinator works */
 		notify_tell_from_memory(c->notify, "");
-	alerts_each_outage(c->alerts, w->away.since_ms - BEFORE_MS, consider, w);
+	w->news = notify_alerts_with_news(c->notify);
+	alerts_each_outage(c->alerts, consider, w);
+	json_decref(w->news);
 }
 
 void without_database_start(

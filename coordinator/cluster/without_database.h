@@ -19,6 +19,7 @@ struct without_database {
 	struct away away;
 	struct timer timer;
 	int64_t commits_fail_since_ms; /* 0: they do not fail */
+	json_t *news; /* of notify_alerts_with_news(), while the alerts are examined */
 };
 /* Does nothing for a coordinator that uses its store alone. SNAPSHOTS is borrowed. */
 void without_database_start(

@@ -253,14 +253,14 @@ enum callback_verdict notify_answer(
 	struct notify *notify, const struct callback *callback, struct callback_reaction *out);
 
 /*
- * Allows the opening of ALERT to be sent while may_send() returns false because the database does not
+ * Allows the opening and the pages of ALERT to be sent while may_send() returns false because the database does not
  * respond. With "", allows the messages about the coordinator itself. Such messages have the field
  * "from_memory"; all others keep waiting. When the database responds again, it is updated with what was
  * sent.
  */
 void notify_tell_from_memory(struct notify *notify, const char *alert);
-/* Whether such a message about ALERT is pending, and notify_tell_from_memory() has not been called for it. */
-bool notify_has_news(const struct notify *notify, const char *alert);
+/* A new object whose keys are the alerts with such a message that still waits for that call. */
+json_t *notify_alerts_with_news(const struct notify *notify);
 /* Calls FN with each channel for which messages about ALERT wait. OPENING: the first of them is its opening. */
 void notify_each_waiting(const struct notify *notify, const char *alert,
 	void (*fn)(void *arg, const char *channel, bool opening), void *arg);

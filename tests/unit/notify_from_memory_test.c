@@ -23,13 +23,22 @@ static void alert_id_text(char text[ID_TEXT_SIZE], int alert)
 	id_format(&id, text);
 }
 
+static bool has_news(const struct stage *s, const char *alert)
+{
+	json_t *all = notify_alerts_with_news(s->notify);
+	bool found = json_object_get(all, alert) != NULL;
+
+	json_decref(all);
+	return found;
+}
+
 static void tell(struct stage *s, int alert)
 {
 	char text[ID_TEXT_SIZE];
 	alert_id_text(text, alert);
-	assert_true(notify_has_news(s->notify, text));
+	assert_true(has_news(s, text));
 	notify_tell_from_memory(s->notify, text);
-	assert_false(notify_has_news(s->notify, text));
+	assert_false(has_news(s, text));
 }
 
 static bool says_so(const struct stage *s, int request)
@@ -81,11 +90,30 @@ static void only_the_news_is_told(void **state)
 	fixture_wait(s->f, has_left, s);
 	char text[ID_TEXT_SIZE];
 	alert_id_text(text, 1);
-	assert_false(notify_has_news(s->notify, text));
+	assert_false(has_news(s, text));
 	assert_arrived(s, "1 ");
 	let_database(s, true);
 	fixture_wait(s->f, has_ended, s);
 	assert_arrived(s, "1 2 ");
+}
+
+/* A reminder that waits must not hold back the page behind it. */
+static void a_page_takes_earlier_messages_along(void **state)
+{
+	struct stage *s = *state;
+	json_t *reminder = make_body(1, 1);
+	SCRIPT(s, OK200);
+	let_database(s, false);
+	json_object_set_new(reminder, "type", json_string("alert.reminder"));
+	post(s, 1, 1, "down", reminder);
+	release(s, 1);
+	json_decref(reminder);
+	send_one(s, 1, 2);
+	tell(s, 1);
+	fixture_wait(s->f, has_ended, s);
+	assert_arrived(s, "1 2 ");
+	assert_true(says_so(s, 1));
+	let_database(s, true);
 }
 
 /* The receiver fails at first: the message is tried again from memory, with its old key. */
@@ -112,6 +140,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(what_is_confirmed_does_not_wait, setup, teardown),
 		cmocka_unit_test_setup_teardown(only_the_news_is_told, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			a_page_takes_earlier_messages_along, setup, teardown),
 		cmocka_unit_test_setup_teardown(it_is_tried_again, setup, teardown),
 	};
 

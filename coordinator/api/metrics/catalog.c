@@ -72,7 +72,7 @@ const struct metric coordinator_metrics[] = {
 	{"quorate_store_backlog_bytes", "gauge", "", "Memory of the changes that wait while the store is unavailable"},
 	{"quorate_backup_ok", "gauge", "", "0 while scheduled backups fail or are missing"},
 	{"quorate_standby_ok", "gauge", "", "0 while a standby is expected but none is ready for failover"},
-	{"quorate_from_memory", "gauge", "", "1 while the shared database is unreachable and new outages are notified from memory"},
+	{"quorate_from_memory", "gauge", "", "1 while the shared database is unreachable and confirmed outages are notified from memory"},
 	{"quorate_outbox_pending", "gauge", "", "Notifications waiting for delivery"},
 	{"quorate_outbox_sent_total", "counter", "", "Notifications delivered"},
 	{"quorate_outbox_failed_attempts_total", "counter", "", "Delivery attempts that failed and are retried"},

@@ -120,7 +120,7 @@ OBJECT(drain_loss) = {{"count", "integer", "Their number."}, {"monitors", "[text
 OBJECT(drained) = {{"successor", "text", "The address of the coordinator that takes over now."}, END};
 OBJECT(standby) = {
 	{"problem", "text|null", "Why no other one would take over."},
-	{"from_memory", "boolean", "The shared database has not responded for a long time: new outages are notified from memory, and all other messages are held."},
+	{"from_memory", "boolean", "The shared database has not responded for a long time: confirmed outages are notified from memory, and all other messages are held."},
 	END};
 OBJECT(heartbeat) = {
 	{"host", "text|null", "The host of the service that receives the requests."},
