@@ -2,6 +2,7 @@
 #include "coordinator/alerts/prospect.h"
 
 #include "coordinator/alerts/episodes.h"
+#include "coordinator/notify/notify.h"
 #include "proto/base/clock.h"
 #include "quorate/minmax.h"
 
@@ -34,8 +35,12 @@ static struct open_alert predict_alert(const struct open_alert *existing, const 
 	return alert;
 }
 
-static void list_paged_recipients(const struct planner_history *h, json_t *out)
+static void list_paged_recipients(const struct alerts *a, const struct open_alert *alert,
+	const struct planner_history *h, json_t *out)
 {
+	char id[ID_TEXT_SIZE];
+
+	id_format(&alert->doc.id, id);
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		const struct planner_recipient *one = &h->recipients[i];
 		if (one->wakes_wall_ms == 0)
@@ -44,6 +49,8 @@ static void list_paged_recipients(const struct planner_history *h, json_t *out)
 		json_object_set_new(item, "woken",
 			json_boolean(one->notified && !one->unwoken &&
 				     one->wakes_wall_ms < h->run_wall_ms));
+		if (notify_has_waking(a->notify, one->channel, id))
+			json_object_set_new(item, "queued", json_true());
 		json_array_append_new(out, item);
 	}
 }
@@ -98,7 +105,7 @@ enum waking_status alerts_predict_pages(
 		if (h.recipients[i].is_provider_staff)
 			is_open = true;
 	if (is_open)
-		list_paged_recipients(&h, out);
+		list_paged_recipients(a, &alert, &h, out);
 	routing_clear_history(&h);
 	return is_open ? WAKING_PLANNED : WAKING_ACKNOWLEDGED;
 }

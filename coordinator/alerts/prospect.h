@@ -26,7 +26,8 @@ struct prospect {
 
 /*
  * Appends the recipients that were or will be paged to the array OUT, in the format of
- * alerts_recipients(). Returns WAKING_PLANNED, or the reason why nobody will be paged.
+ * alerts_recipients(), with "queued" while a page is in the outbox. Returns WAKING_PLANNED, or the
+ * reason why nobody will be paged.
  */
 enum waking_status alerts_predict_pages(
 	struct alerts *a, const struct monitor *m, const struct prospect *p, json_t *out);

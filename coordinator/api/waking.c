@@ -34,7 +34,7 @@ void api_add_waking(struct api_request *r, const struct api_view *view, const st
 		char *words =
 			silent ? waking_words_silent(
 					 silent->title ? silent->title : silent->name, language)
-			       : waking_words(status, person_names_of_channels(r, all),
+			       : waking_words_with_queued(status, person_names_of_channels(r, all),
 					 clock_wall_ms(), language);
 		json_object_set_new(explanation, "waking", json_string(words));
 		free(words);

@@ -127,3 +127,33 @@ char *waking_words_silent(const char *route, enum notification_language language
 			: "The silent route “%s” keeps this from your people and channels.",
 		route);
 }
+
+char *waking_words_with_queued(enum waking_status status, const json_t *recipients, int64_t wall_ms,
+	enum notification_language language)
+{
+	bool ja = language == NOTIFICATION_JAPANESE;
+	json_t *queued = json_array(), *others = json_array(), *one;
+	size_t i;
+
+	json_array_foreach (recipients, i, one)
+		json_array_append(
+			member_is_true(one, "queued") && due_wall_ms(one) == 0 ? queued : others,
+			one);
+	char *names = list_names(queued, 0, ja),
+	     *text = waking_words(status, others, wall_ms, language);
+
+	if (names) {
+		char *rest = text;
+
+		text = mem_printf(ja ? "%sへの呼び出しは送信待ちです。"
+				     : "The page for %s is waiting to be sent.",
+			names);
+		if (json_array_size(others) > 0)
+			mem_append(&text, ja ? "%s" : " %s", rest);
+		free(rest);
+	}
+	free(names);
+	json_decref(queued);
+	json_decref(others);
+	return text;
+}

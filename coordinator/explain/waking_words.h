@@ -25,6 +25,9 @@ enum waking_status {
  * next ones are named. STATUS is not WAKING_NO_OUTAGE. The caller frees the text. */
 char *waking_words(enum waking_status status, const json_t *recipients, int64_t wall_ms,
 	enum notification_language language);
+/* The same, but a recipient with "queued" is not called woken: its page is still to be sent. */
+char *waking_words_with_queued(enum waking_status status, const json_t *recipients, int64_t wall_ms,
+	enum notification_language language);
 /* The sentence for a monitor that the silent ROUTE selects. The caller frees the text. */
 char *waking_words_silent(const char *route, enum notification_language language);
 

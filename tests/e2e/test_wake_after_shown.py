@@ -126,6 +126,23 @@ def test_waking_sentence(lab: Lab) -> None:
     says(shop, r"A wake-up alert was sent to acme/duty\.", key=key)
 
 
+@needs(seconds=10)
+def test_waking_sentence_while_queued(lab: Lab) -> None:
+    """A page that is still in the outbox has woken nobody."""
+    pager, site = Receiver(lab, "pager"), Site(lab)
+    pager.answer = 500
+    c = lab.coordinator(channels=channels(Receiver(lab, "chat"), pager), wake_after="1s").start()
+    lab.trio(c)
+    shop = lab.monitor(c, "shop", "http", site.url)
+    lab.wait_state(c, shop, "up")
+    site.down()
+    wait_for(lambda: pager.deliveries, "an attempt to page")
+    wait_for(lambda: waking(c, shop) == "The page for pager is waiting to be sent.", "the sentence about the queued page")
+    equal(waking(c, shop, "?lang=ja"), "pagerへの呼び出しは送信待ちです。", "the Japanese sentence")
+    pager.answer = 200
+    wait_for(lambda: "waiting" not in (text := waking(c, shop)) and "pager" in text, "the sentence about the page that was sent")
+
+
 @needs("netns", seconds=15)
 def test_waking_sentence_in_dispute(lab: Lab) -> None:
     """One failing seat of three wakes nobody. Two wake after four times wake_after, which is known before the down alert opens."""
