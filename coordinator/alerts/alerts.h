@@ -162,6 +162,10 @@ void alerts_each_lasting(const struct alerts *a, enum alert_subject about,
 /* Sends an event about the coordinator itself (EVENT_DEGRADED) to the stream and every channel. Takes
  * ownership of DATA. */
 void alerts_publish_coordinator_event(struct alerts *a, enum event_type type, json_t *data);
+/* The same, but it wakes nobody: pushes are quiet, and pagers, calls and SMS get nothing. */
+void alerts_publish_quiet_coordinator_event(struct alerts *a, enum event_type type, json_t *data);
+/* Sends such a message only to the channels that can wake, and without an event. */
+void alerts_post_coordinator_page(struct alerts *a, enum event_type type, json_t *data);
 /* Reports to the outbox that the coordinator has been offline since FROM_AT_MS, and that it no longer is. */
 void alerts_report_offline(struct alerts *a, int64_t from_at_ms);
 void alerts_report_online(struct alerts *a);

@@ -245,39 +245,86 @@ static void posted_cb(void *p, enum store_error error)
 	publication_done(p, error, 0);
 }
 
-void alerts_post(
-	struct alerts *a, const struct alert_event *message, const struct strings *channels)
+/* DATA is the JSON text of the data of MESSAGE. */
+static void post(struct alerts *a, const struct alert_event *message, const char *data,
+	const struct notify_choice *choice)
 {
 	struct publication *p = mem_alloc(sizeof(*p));
 	struct store_batch *b = store_batch_new(a->store);
-	const struct notify_choice choice = {.channels = *channels};
 	const struct id id = id_new();
-	char key[ID_TEXT_SIZE], *data = alert_text(&message->alert);
+	char key[ID_TEXT_SIZE];
 
 	p->alerts = a;
 	DL_APPEND(a->publications, p);
 	a->n_publications++;
-	add_posting(p, notify_add(a->notify, b, id_format(&id, key), message, data, &choice));
+	add_posting(p, notify_add(a->notify, b, id_format(&id, key), message, data, choice));
 	store_submit(a->store, b, STORE_EVENTUALLY, posted_cb, p);
+}
+
+void alerts_post(
+	struct alerts *a, const struct alert_event *message, const struct strings *channels)
+{
+	char *data = alert_text(&message->alert);
+
+	post(a, message, data, &(struct notify_choice){.channels = *channels});
 	free(data);
 }
 
-void alerts_publish_coordinator_event(struct alerts *a, enum event_type type, json_t *data)
+static struct alert_event coordinator_event(enum event_type type, json_t *data)
 {
 	struct alert_event event = {.type = type,
 		.topic = event_topic_of(event_type_names[type]),
 		.wall_ms = clock_wall_ms(),
 		.data = data};
+
+	alert_init(&event.alert);
+	return event;
+}
+
+/* The recipients in `default`, which DATA may list, are only informed in any case. */
+static void publish_coordinator_event(
+	struct alerts *a, enum event_type type, json_t *data, bool is_quiet)
+{
+	const struct notify_choice readers = {.reaches = 1U << REACH_PROGRAM | 1U << REACH_INFORMS},
+				   pushes = {.reaches = 1U << REACH_BOTH};
+	struct alert_event event = coordinator_event(type, data);
 	struct store_batch *b = store_batch_new(a->store);
 	const struct id id = id_new();
 	char key[ID_TEXT_SIZE], *text;
 
 	own_recipients_add(a, data);
+	is_quiet = is_quiet && !json_object_get(data, "recipients");
 	text = wire_tree(data);
-	alert_init(&event.alert);
 	struct publication *p = publication_new(a, b, &event, text);
-	add_posting(p, notify_add(a->notify, b, id_format(&id, key), &event, text, NULL));
+
+	id_format(&id, key);
+	add_posting(p, notify_add(a->notify, b, key, &event, text, is_quiet ? &readers : NULL));
+	if (is_quiet) {
+		effect_mark(&event, false);
+		add_posting(p, notify_add(a->notify, b, key, &event, text, &pushes));
+	}
 	store_submit_event(a->store, b, STORE_EVENTUALLY, publication_done, p);
+	free(text);
+	json_decref(data);
+}
+
+void alerts_publish_coordinator_event(struct alerts *a, enum event_type type, json_t *data)
+{
+	publish_coordinator_event(a, type, data, false);
+}
+
+void alerts_publish_quiet_coordinator_event(struct alerts *a, enum event_type type, json_t *data)
+{
+	publish_coordinator_event(a, type, data, true);
+}
+
+void alerts_post_coordinator_page(struct alerts *a, enum event_type type, json_t *data)
+{
+	const struct alert_event message = coordinator_event(type, data);
+	char *text = wire_tree(data);
+
+	post(a, &message, text,
+		&(struct notify_choice){.reaches = 1U << REACH_BOTH | 1U << REACH_WAKES});
 	free(text);
 	json_decref(data);
 }

@@ -20,13 +20,18 @@ enum stand_by_turn {
 MUST_CHECK enum stand_by_turn stand_by(struct coordinator *c, const struct store_place *place,
 	void (*reload)(void *arg), void *arg);
 
-/* While this coordinator works: tells the operator when no other one has stood by for a minute. */
+#define STANDBY_MISSING_MS 60000 /* a restart does not take so long */
+
+/* While this coordinator is active: sets its standby_problem, and calls changed() when that changes. */
 struct standby_watch {
 	struct coordinator *c;
+	void (*changed)(void *arg);
+	void *arg;
 	struct timer timer;
 	int64_t seen_at_ms; /* when another one was there */
 };
-void standby_watch_start(struct standby_watch *w, struct coordinator *c);
+void standby_watch_start(
+	struct standby_watch *w, struct coordinator *c, void (*changed)(void *arg), void *arg);
 void standby_watch_stop(struct standby_watch *w);
 
 #endif

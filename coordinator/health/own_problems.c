@@ -5,6 +5,7 @@
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/door/acme.h"
+#include "coordinator/health/deferred_pages.h"
 #include "coordinator/health/failing_channels.h"
 #include "coordinator/installation/installation.h"
 #include "coordinator/notify/notify.h"
@@ -23,6 +24,8 @@
 #define RECHECK_MS 3000
 /* The parts of a new run get this much time to detect a problem again. */
 #define REVIEW_MS 10000
+/* Marks a stored problem that has woken nobody, so that the next run does not wake for it either. */
+#define ONLY_INFORMED "only_informed"
 
 struct own_problem {
 	struct own_problem *prev, *next;
@@ -41,6 +44,9 @@ struct own_problems {
 	struct timer recheck;  /* runs while there is a problem */
 	bool results_withheld; /* see own_problems_follow_store() */
 	struct timer outlast;
+	struct deferred_pages *deferred;
+	/* The problem was announced without waking anybody, so its recovery is, too. */
+	bool is_store_quiet[STORE_PART_COUNT], is_standby_quiet;
 };
 
 static struct own_problem *add(struct own_problems *all, const struct id *id, const json_t *data)
@@ -156,7 +162,15 @@ static void recheck(void *arg)
 
 /* ---- all problems */
 
-static void follow_problem(struct own_problems *all, bool begins, const json_t *data)
+static bool was_announced_quietly(const struct own_problems *all, const json_t *data)
+{
+	for (int part = 0; part < STORE_PART_COUNT; part++)
+		if (text_same(value_text(data, "store", NULL), store_part_names[part]))
+			return all->is_store_quiet[part];
+	return json_object_get(data, "standby") && all->is_standby_quiet;
+}
+
+static void follow_problem(struct own_problems *all, bool begins, json_t *data)
 {
 	struct own_problem *one = find(all, data);
 	if (one)
@@ -164,6 +178,8 @@ static void follow_problem(struct own_problems *all, bool begins, const json_t *
 	if (begins == (one != NULL))
 		return;
 	if (begins) {
+		if (was_announced_quietly(all, data))
+			json_object_set_new(data, ONLY_INFORMED, json_true());
 		begin(all, data);
 		return;
 	}
@@ -183,7 +199,7 @@ static void on_event(void *arg, int64_t sequence UNUSED, const struct published_
 	if (event->type != EVENT_DEGRADED && event->type != EVENT_RECOVERED)
 		return;
 	json_t *message = json_loads(event->text, JSON_ALLOW_NUL, NULL);
-	const json_t *data = json_object_get(message, "data");
+	json_t *data = json_object_get(message, "data");
 	if (notify_part_of(data))
 		follow_problem(all, event->type == EVENT_DEGRADED, data);
 	json_decref(message);
@@ -231,7 +247,11 @@ static void review(void *arg)
 		json_object_set_new(data, "detail", json_null());
 		json_object_del(data, "critical_alert");
 		one->inherited = false;
-		alerts_publish_coordinator_event(all->c->alerts, EVENT_RECOVERED, data);
+		if (json_object_del(data, ONLY_INFORMED) == 0)
+			alerts_publish_quiet_coordinator_event(
+				all->c->alerts, EVENT_RECOVERED, data);
+		else
+			alerts_publish_coordinator_event(all->c->alerts, EVENT_RECOVERED, data);
 	}
 }
 
@@ -243,6 +263,8 @@ static void load(void *arg, const struct id *id, const json_t *data)
 
 	if (!notify_part_of(data)) /* a newer version wrote it */
 		return;
+	if (deferred_pages_resume(all->deferred, id, data))
+		return;
 	add(all, id, data)->inherited = true;
 	if (channel)
 		notify_resume_trouble(
@@ -250,12 +272,46 @@ static void load(void *arg, const struct id *id, const json_t *data)
 	timer_set(&all->review, REVIEW_MS);
 }
 
-static void announce_store(const struct coordinator *c, enum store_part part)
+/* Takes DATA. *IS_QUIET says whether the problem, which MAY_WAIT, has only informed. */
+static void announce(struct own_problems *all, json_t *data, bool may_wait, bool *is_quiet)
 {
-	const char *detail = c->store_problem[part];
+	bool begins = value_text(data, "detail", NULL) != NULL;
+	const struct own_problem *earlier = find(all, data);
+	enum event_type type = begins ? EVENT_DEGRADED : EVENT_RECOVERED;
+	/* An incident that an earlier run has opened needs the recovery. */
+	bool has_incident =
+		earlier && earlier->inherited && !json_object_get(earlier->data, ONLY_INFORMED);
 
-	alerts_publish_coordinator_event(c->alerts, detail ? EVENT_DEGRADED : EVENT_RECOVERED,
-		json_pack("{s:s, s:s?}", "store", store_part_names[part], "detail", detail));
+	if (begins)
+		*is_quiet = may_wait && deferred_pages_apply(all->deferred) && !has_incident;
+	if (*is_quiet)
+		alerts_publish_quiet_coordinator_event(all->c->alerts, type, data);
+	else
+		alerts_publish_coordinator_event(all->c->alerts, type, data);
+	*is_quiet = *is_quiet && begins;
+}
+
+static void announce_store(struct own_problems *all, enum store_part part)
+{
+	char *const *details = all->c->store_problem;
+	const char *unreachable = NULL;
+
+	announce(all,
+		json_pack("{s:s, s:s?}", "store", store_part_names[part], "detail", details[part]),
+		store_is_unreachable(all->c->store, part), &all->is_store_quiet[part]);
+	for (int i = 0; i < STORE_PART_COUNT && !unreachable; i++)
+		unreachable = all->is_store_quiet[i] ? details[i] : NULL;
+	deferred_pages_follow(all->deferred, DEFERRED_DATABASE, unreachable);
+}
+
+void own_problems_follow_standby(struct own_problems *all)
+{
+	const char *detail = all->c->standby_problem;
+
+	announce(all, json_pack("{s:s, s:s?}", "standby", "missing", "detail", detail), true,
+		&all->is_standby_quiet);
+	deferred_pages_follow(
+		all->deferred, DEFERRED_STANDBY, all->is_standby_quiet ? detail : NULL);
 }
 
 static void announce_withheld(void *arg)
@@ -263,7 +319,7 @@ static void announce_withheld(void *arg)
 	struct own_problems *all = arg;
 
 	if (all->results_withheld)
-		announce_store(all->c, STORE_PART_RESULTS);
+		announce_store(all, STORE_PART_RESULTS);
 	all->results_withheld = false;
 }
 
@@ -282,7 +338,7 @@ void own_problems_follow_store(struct own_problems *all, enum store_part part)
 		if (detail ? all->results_withheld : was_withheld)
 			return;
 	}
-	announce_store(all->c, part);
+	announce_store(all, part);
 }
 
 /* The loop runs while earlier parts open, so the store may have reported a problem before anything could announce it. */
@@ -299,6 +355,7 @@ struct own_problems *own_problems_open(struct coordinator *c)
 	struct own_problems *all = mem_alloc(sizeof(*all));
 
 	all->c = c;
+	all->deferred = deferred_pages_new(c);
 	timer_init(&all->review, c->loop, review, all);
 	timer_init(&all->outlast, c->loop, announce_withheld, all);
 	timer_init(&all->recheck, c->loop, recheck, all);
@@ -318,6 +375,7 @@ void own_problems_close(struct own_problems *all)
 	if (!all)
 		return;
 	alerts_unlisten(all->c->alerts, all->listener);
+	deferred_pages_free(all->deferred);
 	timer_clear(&all->recheck);
 	timer_clear(&all->outlast);
 	timer_clear(&all->review);

@@ -16,6 +16,8 @@ struct own_problems;
 struct own_problems *own_problems_open(struct coordinator *c);
 /* Announces that the coordinator's store_problem of PART has changed. */
 void own_problems_follow_store(struct own_problems *all, enum store_part part);
+/* The same for its standby_problem. */
+void own_problems_follow_standby(struct own_problems *all);
 /* To be called before the alerts are freed. ALL may be NULL. */
 void own_problems_close(struct own_problems *own_problems);
 

@@ -94,6 +94,8 @@ struct notify_posting;
  * dead letter. */
 struct notify_choice {
 	struct strings channels;
+	/* If not 0, the choice is that of NULL, among the channels whose 1 << reach is in this set. */
+	unsigned reaches;
 };
 /*
  * Adds a message for each interested channel to B, the batch that stores the event itself. KEY uniquely

@@ -228,6 +228,8 @@ struct backend_ops {
 	/* Returns whether the database has lost commits since the last call. The writer of state calls it after a commit that has
 	 * succeeded. The member is NULL if the database cannot go backwards while it is open. */
 	bool (*take_loss)(void *backend, struct lost_commits *out);
+	/* Whether the commit of QUEUE that has just failed lost its connection, or got none. The member is NULL for a local store. */
+	bool (*is_disconnected)(void *backend, enum queue_kind queue);
 	/* Deletes some of the expired rows of QUEUE. Returns whether more remain. */
 	bool (*prune)(void *backend, enum queue_kind queue, const struct expiry *expiry);
 	/* Sums up some results for the history, for some milliseconds. Returns whether there are more. The writer of results calls it.

@@ -42,6 +42,8 @@ const struct stored_field stored_fields[] = {
 	{STORE_OBJECTIVE, "match", SINCE_0_3_0},
 	{STORE_MUTE, "match", SINCE_0_3_0},
 	{STORE_CENSUS, "last_settings", SINCE_ANY},
+	{STORE_INCIDENT, "only_informed", SINCE_ANY}, /* without it, the problem wakes again */
+	{STORE_INCIDENT, "missing", SINCE_ANY}, /* no field, but an old value of "standby" */
 	{STORE_SEAL, "since_creation", SINCE_0_3_0},
 	{STORE_SEAL, "has_objectives", SINCE_ANY},
 	{STORE_SEAL, "objectives", SINCE_0_4_0}, /* 0.3 would report the month by the present targets */

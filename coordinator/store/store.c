@@ -47,6 +47,7 @@ struct store {
 	enum disk_level level;
 	struct disk_space space;
 	struct results_room results;
+	bool unreachable[QUEUE_COUNT];
 	bool flooded; /* more results came than can be written, and too many of them still wait */
 };
 
@@ -94,6 +95,12 @@ static void follow_damage(struct store *store)
 bool store_needs_restore(const char *detail)
 {
 	return detail && strstr(detail, STORE_STATE_DAMAGED);
+}
+
+bool store_is_unreachable(const struct store *store, enum store_part part)
+{
+	return (part == STORE_PART_STATE && store->unreachable[QUEUE_STATE]) ||
+	       (part == STORE_PART_RESULTS && store->unreachable[QUEUE_RESULTS]);
 }
 
 bool store_is_verified(const struct store *store)
@@ -149,6 +156,7 @@ static void deliver(struct store *store, const struct completion *n)
 			n->event_done(n->arg, n->error, n->sequence);
 		break;
 	case COMPLETION_HEALTH:
+		store->unreachable[n->queue] = n->unreachable;
 		tell_health(store, n->queue == QUEUE_STATE ? STORE_PART_STATE : STORE_PART_RESULTS,
 			n->detail);
 		break;

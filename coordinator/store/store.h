@@ -88,6 +88,8 @@ typedef void (*store_health_fn)(void *arg, enum store_part part, const char *det
 #define STORE_STATE_DAMAGED "state.db is damaged"
 /* Whether DETAIL of STORE_PART_HISTORY, which may be NULL, is damage that only a restore repairs. */
 bool store_needs_restore(const char *detail);
+/* Whether PART fails because the server of the database does not respond. */
+bool store_is_unreachable(const struct store *store, enum store_part part);
 /* Whether the integrity check has had a result since the start. */
 bool store_is_verified(const struct store *store);
 

@@ -30,6 +30,7 @@ struct completion {
 	void *arg;
 	json_t *list;          /* owned */
 	enum queue_kind queue; /* HEALTH */
+	bool unreachable;
 	enum disk_level level; /* DISK */
 	struct disk_space space;
 	const char *put_aside;       /* see damage() in backend.h */

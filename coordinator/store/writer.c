@@ -72,11 +72,12 @@ static void batch_answer(
 	w->at.tell(w->at.arg, n);
 }
 
-static void tell_health(struct writer *w, const char *detail)
+static void tell_health(struct writer *w, const char *detail, bool unreachable)
 {
 	struct completion *n = mem_alloc(sizeof(*n));
 	n->kind = COMPLETION_HEALTH;
 	n->queue = w->at.queue;
+	n->unreachable = unreachable;
 	n->detail = mem_strdup(detail);
 	w->at.tell(w->at.arg, n);
 }
@@ -119,12 +120,12 @@ static void keep_or_drop(struct writer *w, struct store_batch *b)
 }
 
 /* The caller holds the lock. */
-static void degrade(struct writer *w, const char *why)
+static void degrade(struct writer *w, const char *why, bool unreachable)
 {
 	struct store_batch *first = w->queue.pending.first;
 
 	if (!w->queue.degraded)
-		tell_health(w, why);
+		tell_health(w, why, unreachable);
 	w->queue.degraded = true;
 	/* A commit that hangs may still succeed, so a change in it cannot be reported as dropped. */
 	for (struct store_batch *b = w->group.first; b; b = b->next)
@@ -145,7 +146,7 @@ static void on_committed(struct writer *w)
 	/* A late commit is no recovery: a disk that stays slow would be announced again and again. */
 	if (w->queue.degraded && w->busy_s < w->at.deadline_s) {
 		w->queue.degraded = false;
-		tell_health(w, NULL);
+		tell_health(w, NULL, false);
 	}
 	/* The callbacks keep their order, although the loop's thread may degrade the queue at any time. */
 	for (struct store_batch *b = first; b; b = b->next) {
@@ -169,7 +170,9 @@ static void on_failed(struct writer *w, const char *why)
 	batches_move(&w->group, &w->queue.pending);
 	batches_move(&w->queue.pending, &w->group);
 	w->queue.retry_at_ms = clock_now_ms() + RETRY_MS;
-	degrade(w, why);
+	degrade(w, why,
+		w->at.ops->is_disconnected &&
+			w->at.ops->is_disconnected(w->at.backend, w->at.queue));
 	pthread_mutex_unlock(&w->lock);
 }
 
@@ -374,7 +377,7 @@ bool writer_watch(struct writer *w, struct write_backlog *backlog)
 		char why[WHY_SIZE];
 		snprintf(why, sizeof(why), "the %s has not responded for %d s", w->at.ops->medium,
 			w->at.deadline_s);
-		degrade(w, why);
+		degrade(w, why, w->at.ops->is_disconnected != NULL);
 	}
 	bool degraded = w->queue.degraded;
 	if (backlog)

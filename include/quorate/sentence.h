@@ -238,6 +238,7 @@
 	/* Problems of the coordinator */ \
 	ROW("state", .ja = "状態") \
 	ROW("results", .ja = "結果") \
+	ROW("connection", .ja = "接続") \
 	ROW("disk", .ja = "ディスク") \
 	ROW("speed", .ja = "速度") \
 	ROW("backlog", .ja = "書き込み待ち") \

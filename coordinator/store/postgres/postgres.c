@@ -351,11 +351,17 @@ static int postgres_open(void **out, const struct store_place *place, char why[W
 	return 0;
 }
 
+static bool is_disconnected(void *backend, enum queue_kind queue)
+{
+	return !((struct postgres_store *)backend)->writer[queue].conn;
+}
+
 const struct backend_ops postgres_backend = {
 	.open = postgres_open,
 	.close = postgres_free,
 	.commit = postgres_commit,
 	.take_loss = postgres_take_loss,
+	.is_disconnected = is_disconnected,
 	.prune = postgres_prune,
 	.roll_up = postgres_roll_up,
 	.space = postgres_space,
