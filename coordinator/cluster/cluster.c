@@ -442,6 +442,11 @@ bool cluster_may_act(const struct cluster *m)
 	return clock_boot_ms() < atomic_load(&m->valid_until_ms);
 }
 
+bool cluster_has_database(const struct cluster *m)
+{
+	return !m->told.trouble[0];
+}
+
 int64_t cluster_answered_at_ms(const struct cluster *m)
 {
 	return atomic_load(&m->answered_at_ms);

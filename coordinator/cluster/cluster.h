@@ -56,6 +56,8 @@ bool cluster_works(const struct cluster *m);
 const struct store_run *cluster_run(const struct cluster *m);
 /* Whether this coordinator may act now: its lease is valid. Can be called from any thread. */
 bool cluster_may_act(const struct cluster *m);
+/* Whether the database responded to the last beat. Call it in the loop's thread. */
+bool cluster_has_database(const struct cluster *m);
 /* The send time, on clock_boot_ms(), of the last beat that the database has acknowledged. */
 int64_t cluster_answered_at_ms(const struct cluster *m);
 /* How many other coordinators are there, and would take over. */

@@ -20,17 +20,23 @@
 
 static const unsigned char alpn[] = "\x09" PREFACE_ALPN;
 
-/* Nobody works at the moment: another coordinator takes over within seconds. */
+#define PROBLEM(detail)                                                                                                   \
+	"{\"type\":\"urn:quorate:problem:standby\",\"title\":\"Service Unavailable\",\"status\":503,\"detail\":\"" detail \
+	"\"}"
+
+/* No active coordinator can be reached. */
 static void turn_back(struct visitor *v, const char *why)
 {
-	static const char body[] =
-		"{\"type\":\"urn:quorate:problem:standby\",\"title\":\"Service "
-		"Unavailable\",\"status\":503,\"detail\":\"no coordinator is active at the moment; another one takes over within seconds\"}";
+	const struct handover *h = v->door->handover;
+	const char *body =
+		h->has_database(h->database_arg)
+			? PROBLEM("no coordinator is active at the moment; another one takes over within seconds")
+			: PROBLEM("this standby cannot reach the database, so it can neither take over nor find the active coordinator; if that one has stopped, nobody is notified until the database is back");
 	char later[512];
 	int size = snprintf(later, sizeof(later),
 		"HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nContent-Type: "
 		"application/problem+json\r\nContent-Length: %zu\r\nConnection: close\r\n\r\n%s",
-		sizeof(body) - 1, body);
+		strlen(body), body);
 
 	if (log_ratelimit("door.handover", 10000) >= 0)
 		log_warning("door.handover_failed address=%s why=%s", visitor_address(v),

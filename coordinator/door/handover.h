@@ -24,6 +24,9 @@ struct handover {
 	/* The address that find() returned at FOUND_AT_MS does not respond. */
 	void (*failed)(void *arg, int64_t found_at_ms);
 	void *arg;
+	/* Whether this standby reaches the database, without which it cannot take over. */
+	bool (*has_database)(void *database_arg);
+	void *database_arg;
 };
 
 /*
