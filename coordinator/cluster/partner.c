@@ -5,12 +5,13 @@
 #include "proto/base/thread_task.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "quorate/minmax.h"
 
 #include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define AGAIN_MS 5000 /* after a name that was not found */
+#define AGAIN_MS 5000 /* between two lookups of one name */
 
 struct partner {
 	struct loop *loop;
@@ -25,6 +26,8 @@ struct partner {
 	struct addrinfo *addresses;
 	const struct addrinfo *current; /* the one of them that connections use */
 	int64_t chosen_at_ms;
+	bool is_doubted; /* a connection has failed, so the name is resolved again */
+	int64_t asked_at_ms;
 };
 
 /* In a thread of its own. */
@@ -42,6 +45,16 @@ static void look_up(void *partner)
 
 static void begin(void *partner);
 
+/* The entry of LIST with the address of ONE, which may be NULL; otherwise the first. */
+static const struct addrinfo *find_address(const struct addrinfo *list, const struct addrinfo *one)
+{
+	for (const struct addrinfo *a = list; one && a; a = a->ai_next)
+		if (a->ai_addrlen == one->ai_addrlen &&
+			memcmp(a->ai_addr, one->ai_addr, a->ai_addrlen) == 0)
+			return a;
+	return list;
+}
+
 static void on_looked_up(void *partner)
 {
 	struct partner *p = partner;
@@ -49,10 +62,12 @@ static void on_looked_up(void *partner)
 	p->thread = NULL;
 	if (p->found) {
 		mem_set(&p->known, p->asked);
+		p->current = find_address(p->found, p->current);
 		if (p->addresses)
 			freeaddrinfo(p->addresses);
-		p->current = p->addresses = p->found;
+		p->addresses = p->found;
 		p->found = NULL;
+		p->is_doubted = false;
 		p->chosen_at_ms = clock_now_ms();
 	} else {
 		timer_set(&p->again, AGAIN_MS);
@@ -65,8 +80,10 @@ static void begin(void *partner)
 {
 	struct partner *p = partner;
 
-	if (p->thread || !p->wanted[0] || (p->known && strcmp(p->known, p->wanted) == 0))
+	if (p->thread || !p->wanted[0] ||
+		(p->known && strcmp(p->known, p->wanted) == 0 && !p->is_doubted))
 		return;
+	p->asked_at_ms = clock_now_ms();
 	mem_set(&p->asked, p->wanted);
 	p->thread = thread_task_start(p->loop, look_up, on_looked_up, p);
 }
@@ -122,4 +139,6 @@ void partner_failed(void *partner, int64_t found_at_ms)
 		return;
 	p->current = p->current->ai_next ? p->current->ai_next : p->addresses;
 	p->chosen_at_ms = clock_now_ms();
+	p->is_doubted = true;
+	timer_set(&p->again, max_i64(p->asked_at_ms + AGAIN_MS - clock_now_ms(), 0));
 }

@@ -114,7 +114,7 @@ static void far_event_cb(struct bufferevent *far UNUSED, short what, void *arg)
 	if (!(what & BEV_EVENT_CONNECTED))
 		give_up_address(v, "the other coordinator does not respond");
 	else if (!handover_is_partner(v->far, v->door->tls.pin, v->door->tls.next_pin))
-		turn_back(v, "the other coordinator has another door.key");
+		give_up_address(v, "the other coordinator has another door.key");
 	else
 		introduce(v);
 }
