@@ -274,6 +274,15 @@ static void reply_obstacles(struct api_request *r, struct problems *p)
 	reply_invalid(r, p);
 }
 
+/* A purge that has begun continues when the store works again. */
+static void removed_cb(void *request, enum store_error error, const struct id *purged)
+{
+	if (error != STORE_OK && purged && !id_is_zero(purged))
+		reply_not_stored(request);
+	else
+		reply_removed(request, error, purged);
+}
+
 static void handle_organization_delete(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
@@ -285,8 +294,8 @@ static void handle_organization_delete(struct api_request *r)
 	if (past_can_remove(registry, r->params[0], purge)) {
 		if (object_check_if_match(
 			    r, &organization_type, registry_organization(registry, r->params[0])) &&
-			past_remove(registry, r->params[0], purge, &problems, reply_removed, r) ==
-				-1)
+			past_remove(registry, r->params[0], purge, &problems,
+				purge ? removed_cb : reply_removed, r) == -1)
 			reply_obstacles(r, &problems);
 	} else if (past_has(registry, r->params[0])) {
 		api_refuse(r, 404, "not-found",

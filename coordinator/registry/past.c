@@ -275,6 +275,7 @@ struct removal {
 	struct registry *registry;
 	char *name;
 	bool purge;
+	struct id purged; /* the former organization, once its purge has begun */
 	json_t *author;
 	registry_done_fn done;
 	void *arg;
@@ -294,7 +295,7 @@ static void removal_end(void *arg, enum store_error error)
 	struct removal *removal = arg;
 
 	purge_start(removal->registry);
-	removal->done(removal->arg, error, &(struct id){{0}});
+	removal->done(removal->arg, error, &removal->purged);
 	removal_free(removal);
 }
 
@@ -309,6 +310,7 @@ static void begin_purge(struct removal *removal)
 	if (!former)
 		former = retire(r, removal->name, EVERYTHING, b);
 	former->purging = true;
+	removal->purged = former->id;
 	put_former(b, former);
 	r->author = removal->author;
 	registry_audit(r, b,

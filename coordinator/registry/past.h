@@ -39,7 +39,8 @@ void past_each(struct registry *r, past_fn fn, void *arg);
 bool past_can_remove(struct registry *r, const char *name, bool purge);
 /*
  * Removes an organization, registered or not, with its leftovers (leftovers.h), also those that are set aside. With PURGE its history
- * is deleted in the background, from DONE on; NAME may then have ended already. Otherwise as the changes in registry.h.
+ * is deleted in the background, from DONE on; NAME may then have ended already. If DONE gets an id that is not zero, the purge has
+ * begun even after an error. Otherwise as the changes in registry.h.
  */
 MUST_CHECK int past_remove(struct registry *r, const char *name, bool purge, struct problems *p,
 	registry_done_fn done, void *arg);

@@ -287,6 +287,22 @@ def test_purge_postgresql(lab):
     purge(site, interrupt)
 
 
+@needs("netns", "root", "servers", seconds=10)
+def test_purge_while_commits_fail(lab):
+    """A purge that has begun does not claim that nothing was changed. One that has not begun deletes nothing later."""
+    site = Site(lab, True)
+    for name in ("sato", "ito"):
+        site.quorate(f"org add {name}")
+    site.quorate("org remove sato")
+    site.server.crash()
+    check("nothing was changed" in site.quorate("org remove ito --purge", status=1), "the response about a registered organization")
+    check("this is in effect" in site.quorate("org remove sato --purge", status=1), "the response about a removed one")
+    site.server.start()
+    wait_for(lambda: "store.recovered part=state" in site.c.text() and not site.removed(), "the end of the purge")
+    equal([e["name"] for e in site.c.api.items(f"{V1}/audit") if e["what"] == "history"], ["sato~1"], "purges in the audit log")
+    site.quorate("org show ito")
+
+
 @needs()
 def test_selector_of_several_organizations(lab):
     """Commands name the organizations that their selector matches, and a text is never announced to more than one."""
