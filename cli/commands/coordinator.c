@@ -28,6 +28,20 @@ static void add_row(struct table *t, const json_t *one)
 static const char *const columns[] = {
 	"ADDRESS", "VERSION", "STATE", "SINCE", "HEARD", "CANNOT TAKE OVER", NULL};
 
+static void print_coordinators(struct cli *cli, const json_t *list)
+{
+	json_t *one, *warning;
+	size_t i, k;
+
+	cli_print_table(cli, columns, value_at(list, "items"), add_row);
+	json_array_foreach (value_at(list, "items"), i, one)
+		json_array_foreach (value_at(one, "warnings"), k, warning) {
+			fputs("warning: ", cli->out);
+			text_print(cli->out, value_text(warning, "text", "?"));
+			fputc('\n', cli->out);
+		}
+}
+
 /* Whether the coordinator at ADDRESS works now. While nobody does, there is no answer. */
 static bool works(struct client *client, const char *address)
 {
@@ -86,7 +100,7 @@ static int command_coordinator_drain(struct cli *cli, const struct args *args UN
 /* ---- the command line */
 
 const struct command coordinator_commands[] = {
-	{"coordinator", "list", .call = "GET /coordinators", .columns = columns, .add_row = add_row,
+	{"coordinator", "list", .call = "GET /coordinators", .print = print_coordinators,
 		.summary = "List the active coordinator and its standbys"},
 	{"coordinator", "drain", .run = command_coordinator_drain,
 		.summary = "Fail over from the active coordinator to a standby",

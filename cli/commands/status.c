@@ -127,6 +127,10 @@ static void print_troubles(struct cli *cli, const json_t *status)
 	evidence_line(cli, "backup", value_text(status, "backup.problem", NULL));
 	evidence_line(cli, "sign-on", value_text(status, "single_sign_on.problem", NULL));
 	evidence_line(cli, "standby", value_text(status, "standby.problem", NULL));
+	const json_t *warnings = value_at(status, "standby.warnings");
+	for (size_t i = 0; i < json_array_size(warnings); i++)
+		evidence_line(
+			cli, "failover", value_text(json_array_get(warnings, i), "text", NULL));
 	if (json_is_true(value_at(status, "standby.from_memory")))
 		evidence_line(cli, "database",
 			"it does not respond: confirmed outages are notified from memory, and all other messages wait");

@@ -11,6 +11,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/version.h"
 
 #include <stdio.h>
@@ -46,6 +47,21 @@ static json_t *alone_json(const struct coordinator *c)
 		"obstacle");
 }
 
+/* Each warning goes to the coordinator that it names. One about a public name goes to the first. */
+static void add_warnings(const struct coordinator *c, json_t *items)
+{
+	json_t *all = cluster_warnings(c->cluster, &c->conf), *warning;
+	size_t i;
+
+	json_array_foreach (all, i, warning) {
+		json_t *item = item_with(items, "address", member_text(warning, "address"));
+
+		if (item || (item = json_array_get(items, 0)))
+			json_array_append(member_or_add(item, "warnings", json_array), warning);
+	}
+	json_decref(all);
+}
+
 static void handle_coordinators_list(struct api_request *r)
 {
 	const struct coordinator *c = r->coordinator;
@@ -58,6 +74,7 @@ static void handle_coordinators_list(struct api_request *r)
 		json_array_append_new(items, alone_json(c));
 	for (int i = 0; i < members.n; i++)
 		json_array_append_new(items, member_json(&members.one[i]));
+	add_warnings(c, items);
 	reply_list(r, items, NULL);
 }
 

@@ -7,6 +7,7 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/cluster/cluster.h"
 #include "coordinator/door/acme.h"
 #include "coordinator/door/move.h"
 #include "coordinator/api/reach.h"
@@ -91,8 +92,8 @@ static json_t *results_room_json(const struct results_room *room)
 
 static json_t *standby_json(const struct coordinator *c)
 {
-	return json_pack(
-		"{s:s?, s:b}", "problem", c->standby_problem, "from_memory", c->tells_from_memory);
+	return json_pack("{s:s?, s:b, s:o}", "problem", c->standby_problem, "from_memory",
+		c->tells_from_memory, "warnings", cluster_warnings(c->cluster, &c->conf));
 }
 
 /* null while the retention clock agrees with the wall clock. */

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: MIT
 /*
- * The lock protects `news`, `members`, `heir` and `stopping`. What is atomic is read by both threads. All else belongs to the thread of the beats, or, from
+ * The lock protects `news`, `members`, `heir`, `settings`, `profiles` and `stopping`. What is atomic is read by both threads. All else belongs to the thread of the beats, or, from
  * `told` on, to the loop.
  */
 #include "coordinator/cluster/cluster.h"
 
+#include "coordinator/cluster/failover_warnings.h"
+#include "coordinator/cluster/profiles.h"
+#include "coordinator/cluster/settings.h"
 #include "coordinator/cluster/shared_files.h"
 #include "coordinator/store/postgres/postgres.h"
 #include "coordinator/store/postgres/runs.h"
 #include "coordinator/store/writer.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/log.h"
 #include "proto/base/log_long.h"
 #include "proto/base/mem.h"
@@ -55,6 +59,7 @@ struct cluster {
 	struct members members;
 	/* the coordinator that would get the work; "": there is none */
 	char heir[RUNS_ADDRESS_SIZE];
+	char *settings, *profiles; /* JSON texts, see profiles.h; the latter may be NULL */
 	atomic_bool works;
 	atomic_int others;
 	atomic_llong valid_until_ms, answered_at_ms, keys_stored_at_ms;
@@ -229,6 +234,21 @@ static void follow_owner(struct cluster *m, bool owner)
 	loop_waker_wake(m->waker);
 }
 
+static void exchange_profiles(struct cluster *m)
+{
+	pthread_mutex_lock(&m->lock);
+	char *settings = mem_strdup(m->settings);
+	pthread_mutex_unlock(&m->lock);
+	char *profiles = profiles_exchange(m->runs, m->address, settings);
+
+	pthread_mutex_lock(&m->lock);
+	if (profiles)
+		mem_set(&m->profiles, profiles);
+	pthread_mutex_unlock(&m->lock);
+	free(profiles);
+	free(settings);
+}
+
 static void beat(struct cluster *m)
 {
 	int64_t sent_ms = clock_boot_ms(), now_ms;
@@ -253,6 +273,10 @@ static void beat(struct cluster *m)
 	follow_owner(m, is_mine(m, &m->answer.table.slot[0].owner));
 	tell_answer(m);
 	carry_out(m);
+	/* Warnings must not delay a takeover, nor the beats of a slow database. */
+	if (!m->soon && m->beats % FILES_BEATS == 0 &&
+		clock_boot_ms() - sent_ms < lease_rules_standard.beat_ms)
+		exchange_profiles(m);
 }
 
 /* Before the loop is watched, it counts as one that turns. */
@@ -330,6 +354,8 @@ static void cluster_free(struct cluster *m)
 	free((char *)(uintptr_t)m->place.key_file);
 	shared_files_clear(&m->files);
 	explicit_bzero(m->secret, sizeof(m->secret));
+	free(m->settings);
+	free(m->profiles);
 	free(m->address);
 	free(m->folder);
 	free(m);
@@ -348,6 +374,7 @@ int cluster_start(struct cluster **out, const struct cluster_setup *setup)
 	m->waker = loop_waker_new(setup->loop, tell, m);
 	pthread_mutex_init(&m->lock, NULL);
 	store_cond_init(&m->stop);
+	cluster_set_settings(m, setup->conf);
 	if (join(m, why) == -1) {
 		log_error("cluster.join store=%s error=%s", log_quote(setup->place->location),
 			log_quote_long(why));
@@ -482,6 +509,32 @@ void cluster_members(struct cluster *m, struct members *out)
 	pthread_mutex_lock(&m->lock);
 	*out = m->members;
 	pthread_mutex_unlock(&m->lock);
+}
+
+void cluster_set_settings(struct cluster *m, const struct coordinator_conf *conf)
+{
+	json_t *digests = settings_digests(conf);
+	char *text = dump_json(digests, JSON_COMPACT);
+
+	pthread_mutex_lock(&m->lock);
+	mem_set(&m->settings, text);
+	pthread_mutex_unlock(&m->lock);
+	free(text);
+	json_decref(digests);
+}
+
+json_t *cluster_warnings(struct cluster *m, const struct coordinator_conf *conf)
+{
+	if (!m)
+		return json_array();
+	pthread_mutex_lock(&m->lock);
+	const struct members members = m->members;
+	json_t *profiles = m->profiles ? json_loads(m->profiles, 0, NULL) : NULL;
+	pthread_mutex_unlock(&m->lock);
+	json_t *list = failover_warnings_find(conf, &members, profiles);
+
+	json_decref(profiles);
+	return list;
 }
 
 /* Writes why none of the others can take over. */

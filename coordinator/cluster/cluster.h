@@ -11,6 +11,7 @@
 #define QUORATE_CLUSTER_H
 
 #include "coordinator/cluster/members.h"
+#include "coordinator/conf.h"
 #include "coordinator/store/place.h"
 #include "proto/base/loop.h"
 
@@ -20,9 +21,10 @@ struct cluster;
 
 struct cluster_setup {
 	struct loop *loop;
-	const struct store_place *place; /* borrowed during the call */
-	const char *address;             /* where other coordinators reach this one; copied */
-	const char *folder;              /* of the door's keys; copied */
+	const struct store_place *place;     /* borrowed during the call */
+	const char *address;                 /* where other coordinators reach this one; copied */
+	const char *folder;                  /* of the door's keys; copied */
+	const struct coordinator_conf *conf; /* borrowed during the call */
 	/* Called in the loop's thread when this or another coordinator becomes active, and when the door's
 	 * keys have changed. */
 	void (*changed)(void *arg);
@@ -46,6 +48,10 @@ void cluster_hand_over(struct cluster *m);
 
 /* Lists the coordinators that are present. */
 void cluster_members(struct cluster *m, struct members *out);
+/* To be called after a reload, so that the other coordinators can compare their settings. */
+void cluster_set_settings(struct cluster *m, const struct coordinator_conf *conf);
+/* The list of failover_warnings.h, as a new reference. M may be NULL. */
+json_t *cluster_warnings(struct cluster *m, const struct coordinator_conf *conf);
 /* Gets the address of the coordinator that would take over from this one. Returns false, with the reason
  * in WHY, if there is none. */
 bool cluster_heir(struct cluster *m, char address[RUNS_ADDRESS_SIZE], char why[CLUSTER_WHY_SIZE]);

@@ -122,7 +122,7 @@ def reported_from_memory(lab: Lab, alone: bool = False) -> tuple[Pair, Receiver,
     beat = "/beat/" + first.api.must("GET", f"{V1}/monitors/backup/heartbeat")["address"].split("/beat/")[1]
     first.api.call("GET", beat)
     wait_for(lambda: works(first, monitor, "up"), "the first coordinator to judge", 60)
-    wait_for(lambda: len(pair.server.ask("SELECT name FROM shared_file")) == 2, "the keys of the door in the database", 30)
+    wait_for(lambda: len(pair.server.ask("SELECT name FROM shared_file WHERE name LIKE 'door%'")) == 2, "the keys of the door in the database", 30)
     pair.server.crash()
     shop.down()
     receiver.wait("the outage of the site", 120, type="alert.opened")

@@ -91,7 +91,7 @@ BEGIN {
 	allow("coordinator/health", "store registry notify alerts verdicts fleet door cluster installation")
 	allow("coordinator", "/proto/proxy /proto/link core store registry signon explain notify alerts verdicts fleet acme door cluster installation jobs reports statuspages api api/overview backup health")
 	allow("coordinator/api/metrics", "api/http api")
-	allow("coordinator/api/openapi", "core registry explain notify jobs api/pages api")
+	allow("coordinator/api/openapi", "core registry explain notify cluster jobs api/pages api")
 	allow("coordinator/notify/channels", "explain notify messages")
 
 	allow("cli/client", "")

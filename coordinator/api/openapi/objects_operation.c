@@ -108,6 +108,13 @@ OBJECT(store) = {
 	END};
 OBJECT(backup) = {{"problem", "text|null", NULL}, END};
 OBJECT(sign_on_state) = {{"problem", "text|null", "Why the OpenID provider could not be used at the last attempt."}, END};
+OBJECT(failover_warning) = {
+	{"kind", "failover_risk", "settings: the files differ. clock: the clocks are more than a minute apart. url: it names one coordinator."},
+	{"address", "text", "Of the standby, or the one that url names."},
+	{"text", "text", NULL},
+	{"keys?", "[text]", "The keys of coordinator.yml that differ; channels.NAME for a channel."},
+	{"ahead_s?", "integer", "How far the standby's clock is ahead; negative: behind."},
+	END};
 OBJECT(coordinator) = {
 	{"address", "text|null", "Where the others reach it, or probes; null: it has no door."},
 	{"version", "text", NULL},
@@ -115,12 +122,14 @@ OBJECT(coordinator) = {
 	{"since", "time", "When it became active, or a standby."},
 	{"heard_at", "time", "Its last heartbeat."},
 	{"obstacle", "text|null", "Why it cannot take over; null: it can, or it is active."},
+	{"warnings?", "[failover_warning]", "What would go wrong at a failover."},
 	END};
 OBJECT(drain_loss) = {{"count", "integer", "Their number."}, {"monitors", "[text]", "At most 20 of them, as ORGANIZATION/NAME."}, END};
 OBJECT(drained) = {{"successor", "text", "The address of the coordinator that takes over now."}, END};
 OBJECT(standby) = {
 	{"problem", "text|null", "Why no other one would take over."},
 	{"from_memory", "boolean", "The shared database has not responded for a long time: confirmed outages are notified from memory, and all other messages are held."},
+	{"warnings?", "[failover_warning]", "What would go wrong at a failover."},
 	END};
 OBJECT(heartbeat) = {
 	{"host", "text|null", "The host of the service that receives the requests."},
@@ -289,7 +298,7 @@ OBJECT(openapi) = {END};
 
 const struct object openapi_objects_operation[] = {
 	PART(choice), PART(window), PART(action_selector), PART(margin), PART(open_alerts), PART(results_room),
-	PART(retention_clock), PART(store), PART(backup), PART(sign_on_state), PART(standby), PART(heartbeat),
+	PART(retention_clock), PART(store), PART(backup), PART(sign_on_state), PART(standby), PART(failover_warning), PART(heartbeat),
 	PART(outbox), PART(verdict_counts), PART(acme_certificate), PART(door_state), PART(failing_channel), PART(reach),
 	PART(rehearsed_alert), PART(silent_probe), PART(trial_value), PART(trial_vote), PART(trial_quorum), PART(overview_monitor),
 	PART(overview_cause), PART(overview_alert), PART(overview_vote), PART(attention), PART(overview_incident),

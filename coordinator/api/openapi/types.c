@@ -8,6 +8,7 @@
 #include "coordinator/api/ledger.h"
 #include "coordinator/api/openapi/openapi.h"
 
+#include "coordinator/cluster/failover_warnings.h"
 #include "coordinator/core/label.h"
 #include "coordinator/core/outlook.h"
 #include "coordinator/core/quorum.h"
@@ -67,6 +68,7 @@ static const struct {
 	{"job_state", job_state_names},
 	{"language", language_names},
 	{"ledger_state", ledger_state_names},
+	{"failover_risk", failover_risk_names},
 	{"monitor_label", monitor_label_names},
 	{"region_speed", region_speed_names},
 	{"region_trouble", region_trouble_names},

@@ -175,21 +175,28 @@ int runs_move(struct runs *r, const struct lease_moves *m, char why[WHY_SIZE])
 
 /* ---- files */
 
-int runs_put_file(struct runs *r, const char *name, const char *text, char why[WHY_SIZE])
+#define PUT_FILE                                                                                   \
+	"INSERT INTO shared_file VALUES($1, $2) ON CONFLICT(name) DO UPDATE SET document = $2"
+
+static int put_sealed(
+	struct runs *r, const char *sql, const char *name, const char *text, char why[WHY_SIZE])
 {
 	size_t size_bytes = strlen(text);
 	uint8_t *sealed = mem_alloc(size_bytes + SEAL_ROOM);
 
 	seal(&r->store->key, name, strlen(name), text, size_bytes, sealed);
 	const struct sql_value args[] = {sql_text(name), sql_bytes(sealed, size_bytes + SEAL_ROOM)};
+	enum pg_end end = pg_ask(&r->session, sql, args, NULL, NULL, why);
 
-	/* Unlike a beat, a file must survive a crash of the server. Waiting for its standby could delay the next beat. */
-	enum pg_end end = pg_ask(&r->session,
-		"INSERT INTO shared_file VALUES($1, $2) ON CONFLICT(name) DO UPDATE SET document = "
-		"$2 RETURNING set_config('synchronous_commit', 'local', true)",
-		args, NULL, NULL, why);
 	free(sealed);
 	return end == PG_DONE ? 0 : -1;
+}
+
+/* Unlike a beat, a file must survive a crash of the server. Waiting for its standby could delay the next beat. */
+int runs_put_file(struct runs *r, const char *name, const char *text, char why[WHY_SIZE])
+{
+	return put_sealed(r, PUT_FILE " RETURNING set_config('synchronous_commit', 'local', true)",
+		name, text, why);
 }
 
 struct sealed_file {
@@ -223,6 +230,52 @@ char *runs_get_file(struct runs *r, const char *name)
 	(void)!pg_ask(&r->session, "SELECT document FROM shared_file WHERE name = $1", args,
 		take_file, &file, ignored);
 	return file.text;
+}
+
+/* ---- profiles */
+
+#define PROFILE_PREFIX "profile/"
+
+void runs_put_profile(struct runs *r, const char *address, const char *text)
+{
+	char *name = mem_printf(PROFILE_PREFIX "%s", address), ignored[WHY_SIZE];
+
+	(void)put_sealed(r, PUT_FILE, name, text, ignored);
+	free(name);
+}
+
+struct profile_reading {
+	const struct seal_key *key;
+	runs_profile_fn fn;
+	void *arg;
+	int64_t wall_ms;
+};
+
+static void read_profile(void *reading, const PGresult *row)
+{
+	struct profile_reading *g = reading;
+	struct sealed_file file = {.key = g->key, .name = pg_text(row, 1)};
+	const struct id boot = pg_id(row, 2);
+
+	g->wall_ms = pg_int(row, 3);
+	if (file.name)
+		take_file(&file, row);
+	if (file.text)
+		g->fn(g->arg, file.name + strlen(PROFILE_PREFIX), &boot, file.text);
+	free(file.text);
+}
+
+int runs_get_profiles(struct runs *r, runs_profile_fn fn, void *arg, int64_t *wall_ms)
+{
+	struct profile_reading g = {&r->store->key, fn, arg, 0};
+	char ignored[WHY_SIZE];
+	enum pg_end end = pg_ask(&r->session,
+		"SELECT document, name, boot, (extract(epoch FROM clock_timestamp()) * 1000)::bigint "
+		"FROM run LEFT JOIN shared_file ON name = '" PROFILE_PREFIX "' || address",
+		NULL, read_profile, &g, ignored);
+
+	*wall_ms = g.wall_ms;
+	return end == PG_DONE && g.wall_ms != 0 ? 0 : -1;
 }
 
 void runs_secret(const struct runs *r, char secret[RUNS_SECRET_SIZE])

@@ -59,6 +59,16 @@ MUST_CHECK int runs_put_file(
 /* The file NAME, which the caller frees; NULL: there is none, or it cannot be read now. */
 char *runs_get_file(struct runs *runs, const char *name);
 
+/* ---- profiles: one such file for each address, which a crash of the server may lose */
+
+/* A failure is not reported, because the next runs_get_profiles() shows it. */
+void runs_put_profile(struct runs *runs, const char *address, const char *text);
+typedef void (*runs_profile_fn)(
+	void *arg, const char *address, const struct id *boot, const char *text);
+/* Calls FN for each run whose address has a profile, and reads the database's clock. -1: it has failed. */
+MUST_CHECK int runs_get_profiles(
+	struct runs *runs, runs_profile_fn fn, void *arg, int64_t *wall_ms);
+
 /* Writes the secret with which the runs authenticate each other. It is derived from the database's key. */
 #define RUNS_SECRET_SIZE 65
 void runs_secret(const struct runs *runs, char secret[RUNS_SECRET_SIZE]);

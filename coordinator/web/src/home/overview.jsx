@@ -17,6 +17,7 @@ import { Icon } from '../ui/icon.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Attention } from './attention.jsx';
+import { FailoverWarnings } from './failover.jsx';
 import { isFiltered, query, scope } from './filter.js';
 import { STATES, countStates, headline } from './headline.js';
 import { probedRegions } from '../one_seat/one_seat.js';
@@ -86,6 +87,7 @@ export function Overview() {
           <Counts />
           {probedRegions.value > 1 && <RegionTrouble />}
           <Attention />
+          <FailoverWarnings />
           <SharedPlaces places={status.value?.shared_places} />
           {!isFiltered.value && <Steps />}
           <MonitorList />

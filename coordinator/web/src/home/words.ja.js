@@ -20,6 +20,10 @@ export default {
   label_maintenance: 'メンテナンス',
   label_paused: '一時停止中',
   label_up: '正常',
+  failover_settings: '待機系 {address} の coordinator.yml は {keys} が異なります。フェイルオーバーするとこの設定が変わります。',
+  failover_clock: '待機系 {address} の時計が {time} ずれています。フェイルオーバーするとエスカレーションと当番表の時刻がずれます。',
+  failover_url:
+    'coordinator.yml の url は {address} だけを指しています。このホストが停止すると、通知のリンクとジョブの URL が使えなくなります。',
   home_empty: '編集者がモニターを追加すると、ここに表示されます。',
   attention_hidden: 'ほかに{n}件あります',
   attention_more: 'さらに表示',
