@@ -185,6 +185,7 @@ def test_hosts_follow_manual(lab: Lab) -> None:
     reader.pasted |= {block("docs/quickstart.md", "sh", "apt install"), block("docs/install.md", "sh", "-systemd.tar.gz")}  # the next test
     reader.pasted |= {block("docs/operate.md", "sh", words) for words in ("--only-upgrade", "rollback VERSION", "--allow-downgrades")}  # test_hosts_upgrade
     reader.pasted |= {block("docs/postgresql.md", "sh", words) for words in ("libpq5", "import sqlite:")}  # test_hosts_upgrade_postgresql
+    reader.pasted |= {block("docs/high-availability.md", "sh", words) for words in ("tar -cf", "tar -xf", "systemctl start")}  # test_hosts_standby
     reader.pasted |= {block("docs/discovery.md", "sh", "quorate-discover-docker")}  # these hosts have no Docker
     reader.pasted |= {block("docs/ansible.md", "sh", "KEYS")}  # test_hosts_redeploy_postgresql
     for name, stage in list(globals().items()):
