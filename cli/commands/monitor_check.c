@@ -17,7 +17,7 @@ static const struct {
 } notes[] = {
 	{"requested", "The results differ from the monitor's state, so new votes were requested. The state and its alerts follow them."},
 	{"unchanged", NOT_REQUESTED "the results agree with the monitor's state."},
-	{"no_results", NOT_REQUESTED "no probe could run the check."},
+	{"no_results", NOT_REQUESTED "no probe could run the check, or the monitor is a cron job."},
 	{"inactive", NOT_REQUESTED "the monitor is paused, or no probe is assigned to it."},
 	{"confirming", NOT_REQUESTED "a change of the state is being confirmed already."},
 	{"no_rounds", NOT_REQUESTED "the monitor has 'rounds: 0', so the scheduled checks decide."},

@@ -3,6 +3,7 @@
 #include "cli/commands/cli.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
+#include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
@@ -93,12 +94,11 @@ static void add_region(struct table *t, const json_t *region)
 	table_add(t, value_text(region, "failed", NULL));
 }
 
+/* Only whole minutes count, so the present one would make a duration shrink when it ends. */
 static void add_outage(struct table *t, const json_t *outage)
 {
-	char text[TEXT_SIZE];
-
 	table_add_local(t, member_text(outage, "from"));
-	table_printf(t, "%s%s", text_duration(text, member_int(outage, "seconds") * 1000),
+	table_printf(t, "about %" PRId64 " min%s", member_int(outage, "seconds") / 60,
 		member_text(outage, "to") ? "" : " so far");
 	table_add(t, member_text(outage, "region"));
 	table_add(t, member_text(outage, "reason"));

@@ -11,7 +11,8 @@
 #define FAILING_MIN_PERCENT 1
 
 const char *const region_speed_names[] = {"unknown", "usual", "slower_everywhere", "slower", NULL};
-const char *const region_trouble_names[] = {"none", "slow", "failing", "silent", NULL};
+const char *const region_trouble_names[] = {
+	"none", "slow", "partly_silent", "failing", "silent", NULL};
 
 static int64_t highest_growth_us(const struct time_change *c)
 {
@@ -51,5 +52,8 @@ enum region_trouble region_trouble_of(const struct region_facts *f)
 	if (f->failing_only_here >= MONITORS_MIN &&
 		100 * f->failing_only_here >= FAILING_MIN_PERCENT * f->monitors)
 		return TROUBLE_FAILING;
+	/* Another probe of the region takes over these monitors only after some minutes. */
+	if (f->silent_probes > 0 && f->without_result > 0)
+		return TROUBLE_PARTLY_SILENT;
 	return f->speed == SPEED_SLOWER ? TROUBLE_SLOW : TROUBLE_NONE;
 }

@@ -34,10 +34,17 @@ struct region_facts {
 	int reporting_probes, silent_probes;
 	int64_t monitors, failing_only_here;
 	enum region_speed speed;
+	int64_t without_result;
 };
 
 /* In ascending order of importance. */
-enum region_trouble { TROUBLE_NONE, TROUBLE_SLOW, TROUBLE_FAILING, TROUBLE_SILENT };
+enum region_trouble {
+	TROUBLE_NONE,
+	TROUBLE_SLOW,
+	TROUBLE_PARTLY_SILENT,
+	TROUBLE_FAILING,
+	TROUBLE_SILENT
+};
 extern const char *const region_trouble_names[];
 
 enum region_trouble region_trouble_of(const struct region_facts *f);

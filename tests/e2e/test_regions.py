@@ -77,6 +77,21 @@ def test_region_status(lab: Lab) -> None:
 
 
 @needs("slow", seconds=30)
+def test_region_partly_silent(lab: Lab) -> None:
+    """A region with two probes is not healthy while the monitors of its lost probe lack results."""
+    c = lab.coordinator().start()
+    tokyo = lab.trio(c)[0]
+    region = next(p["region"] for p in c.api.items(f"{V1}/probes") if p["name"] == tokyo.name)
+    lab.wait_connected(c, lab.probe(c, "spare", region).start())
+    for i in range(40):
+        lab.monitor(c, f"port {i}", "tcp", f"127.0.0.1:{c.port}", interval="5s")
+    status = lambda: next(r for r in c.api.items(f"{V1}/overview/regions") if r["name"] == region)
+    wait_for(lambda: status()["without_result"] == 0, "a result for each monitor", 60)
+    tokyo.kill()
+    wait_for(lambda: status()["trouble"] == "partly_silent" and 0 < status()["without_result"] < 40, "the missing results", 90)
+
+
+@needs("slow", seconds=30)
 def test_region_past(lab: Lab) -> None:
     """Roll-ups give the times of the day before, and the regional outages whose single results have expired."""
     w = Regions(lab)

@@ -76,15 +76,17 @@ static void one_site_is_no_trouble_of_a_region(void **state UNUSED)
 		struct region_facts facts;
 		enum region_trouble expected;
 	} cases[] = {
-		{"healthy", {1, 0, 40, 0, SPEED_USUAL}, TROUBLE_NONE},
-		{"no probe has joined", {0, 0, 0, 0, SPEED_UNKNOWN}, TROUBLE_NONE},
-		{"one of two probes is lost", {1, 1, 40, 0, SPEED_USUAL}, TROUBLE_NONE},
-		{"its only probe is lost", {0, 1, 40, 3, SPEED_SLOWER}, TROUBLE_SILENT},
-		{"one site", {1, 0, 2, 1, SPEED_USUAL}, TROUBLE_NONE},
-		{"three of 38 sites", {1, 0, 38, 3, SPEED_SLOWER}, TROUBLE_FAILING},
-		{"a few of thousands", {1, 0, 10000, 30, SPEED_USUAL}, TROUBLE_NONE},
-		{"slow", {1, 0, 40, 1, SPEED_SLOWER}, TROUBLE_SLOW},
-		{"slow targets", {1, 0, 40, 0, SPEED_SLOWER_EVERYWHERE}, TROUBLE_NONE},
+		{"healthy", {1, 0, 40, 0, SPEED_USUAL, 0}, TROUBLE_NONE},
+		{"no probe has joined", {0, 0, 0, 0, SPEED_UNKNOWN, 0}, TROUBLE_NONE},
+		{"one of two probes is lost", {1, 1, 40, 0, SPEED_USUAL, 20}, TROUBLE_PARTLY_SILENT},
+		{"the other one has taken over", {1, 1, 40, 0, SPEED_USUAL, 0}, TROUBLE_NONE},
+		{"new monitors", {1, 0, 40, 0, SPEED_USUAL, 20}, TROUBLE_NONE},
+		{"its only probe is lost", {0, 1, 40, 3, SPEED_SLOWER, 0}, TROUBLE_SILENT},
+		{"one site", {1, 0, 2, 1, SPEED_USUAL, 0}, TROUBLE_NONE},
+		{"three of 38 sites", {1, 0, 38, 3, SPEED_SLOWER, 0}, TROUBLE_FAILING},
+		{"a few of thousands", {1, 0, 10000, 30, SPEED_USUAL, 0}, TROUBLE_NONE},
+		{"slow", {1, 0, 40, 1, SPEED_SLOWER, 0}, TROUBLE_SLOW},
+		{"slow targets", {1, 0, 40, 0, SPEED_SLOWER_EVERYWHERE, 0}, TROUBLE_NONE},
 	};
 	// clang-format on
 

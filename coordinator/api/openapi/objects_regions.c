@@ -46,9 +46,10 @@ OBJECT(region_sample) = {
 OBJECT(region_status) = {
 	{"name", "text", NULL},
 	{"title", "text|null", NULL},
-	{"trouble", "region_trouble", "silent: its probes send no usable results. failing: at least two monitors, and 1 % of all, fail only here. slow: its speed is slower."},
+	{"trouble", "region_trouble", "silent: its probes send no usable results. failing: at least two monitors, and 1 % of all, fail only here. partly_silent: one of its probes sends none, and some monitors lack its result. slow: its speed is slower."},
 	{"probes", "region_probes", NULL},
 	{"monitors", "integer", "The number of the caller's monitors that it checks."},
+	{"without_result", "integer", "How many of them have no current result from here."},
 	{"failing", "integer", "How many of them fail here."},
 	{"failing_only_here", "region_failures", "Those that fail in no other region, and work in at least one."},
 	{"speed", "region_speed", "slower: most monitors of the sample took half again as long as usual, and 100 ms more, in their last two checks. slower_everywhere: so they do from other regions."},

@@ -152,12 +152,13 @@ static json_t *region_json(const struct listing *l, struct surveyed *region)
 	       *sample = compare_sample(l->r->coordinator, region);
 	const struct region_facts *f = &region->facts;
 
-	return json_pack("{s:s, s:s?, s:s, s:o, s:I, s:I, s:{s:I, s:O}, s:s, s:o}", "name",
+	return json_pack("{s:s, s:s?, s:s, s:o, s:I, s:I, s:I, s:{s:I, s:O}, s:s, s:o}", "name",
 		region->name, "title", registered ? registered->title : NULL, "trouble",
 		region_trouble_names[region_trouble_of(f)], "probes", probes, "monitors",
-		(json_int_t)f->monitors, "failing", (json_int_t)region->failing,
-		"failing_only_here", "count", (json_int_t)f->failing_only_here, "monitors",
-		region->only_here, "speed", region_speed_names[f->speed], "sample", sample);
+		(json_int_t)f->monitors, "without_result", (json_int_t)f->without_result, "failing",
+		(json_int_t)region->failing, "failing_only_here", "count",
+		(json_int_t)f->failing_only_here, "monitors", region->only_here, "speed",
+		region_speed_names[f->speed], "sample", sample);
 }
 
 /* Without the store, the speed is unknown, but the rest of the response is still of use. */
@@ -229,6 +230,7 @@ static void count_monitor(struct survey *s, const struct monitor *m)
 		if (!region)
 			continue;
 		region->facts.monitors++;
+		region->facts.without_result += r->verdict == VERDICT_NONE;
 		region->failing += r->verdict == VERDICT_DOWN;
 		if (r->region == only_in && region->facts.failing_only_here++ < LISTED_MAX)
 			json_array_append_new(region->only_here,

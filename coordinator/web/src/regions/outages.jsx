@@ -15,6 +15,9 @@ import { Table } from '../ui/parts.jsx';
 const DAYS = 90;
 const FIRST_SHOWN = 5;
 
+/** Only whole minutes count, so the present one would make a duration shrink when it ends. @param {number} seconds */
+const lengthOf = (seconds) => t('regions_outage_length', { time: duration(Math.floor(seconds / 60) * 60000) });
+
 /** A change of STATES, those of the regions, reloads the table. @param {{ id: string, states: string }} props */
 export function RegionalOutages({ id, states }) {
   const [isWhole, showWhole] = useState(false);
@@ -35,7 +38,7 @@ export function RegionalOutages({ id, states }) {
         id={(x) => x.from + x.region}
         row={(x) => [
           minute(x.from),
-          x.to ? duration(x.seconds * 1000) : t('outages_ongoing', { time: duration(x.seconds * 1000) }),
+          x.to ? lengthOf(x.seconds) : t('outages_ongoing', { time: lengthOf(x.seconds) }),
           title(x.region),
           x.reason ?? '–',
         ]}

@@ -20,7 +20,7 @@ import { timesOf, useRegionStatus } from './status.js';
 
 const NAMED = 5;
 /** The state whose colour and icon each trouble has. The worst comes first. */
-const STATES = { silent: 'undetermined', failing: 'down', slow: 'degraded', none: 'up' };
+const STATES = { silent: 'undetermined', failing: 'down', partly_silent: 'undetermined', slow: 'degraded', none: 'up' };
 
 /** @param {RegionStatus} r */
 const rank = (r) => Object.keys(STATES).indexOf(r.trouble);
@@ -85,14 +85,14 @@ const Speed = ({ r }) => (
   </>
 );
 
-/** @param {RegionStatus} r */
-const row = (r) => [
+/** @param {RegionStatus} r @param {boolean} canCompare There are other regions. */
+const row = (r, canCompare) => [
   r.failing_only_here.count ? <a href={failuresOf(r.name)}>{r.title ?? r.name}</a> : (r.title ?? r.name),
   <Badge key="state" state={isIdle(r) ? 'paused' : STATES[r.trouble]}>
     {t(isIdle(r) ? 'regions_idle' : `regions_trouble_${r.trouble}`)}
   </Badge>,
   <Probes key="probes" region={r.name} />,
-  <Failures key="failures" r={r} />,
+  ...(canCompare ? [<Failures key="failures" r={r} />] : []),
   <Speed key="speed" r={r} />,
 ];
 
@@ -104,10 +104,11 @@ function headline(list) {
 }
 
 export function RegionsPage() {
-  const { value, error } = useRegionStatus();
+  const { value, error } = useRegionStatus(),
+    canCompare = value?.length !== 1;
   return (
     <>
-      <PageHeader title={<bdi>{headline(value)}</bdi>} description={t('regions_about')}>
+      <PageHeader title={<bdi>{headline(value)}</bdi>} description={canCompare ? t('regions_about') : undefined}>
         <Button href="/probes">{t(may('operator') ? 'regions_manage' : 'probes')}</Button>
       </PageHeader>
       <Problem error={error} />
@@ -117,9 +118,9 @@ export function RegionsPage() {
         <Panel class="region-status">
           <Table
             items={[...value].sort((a, b) => rank(a) - rank(b))}
-            heads={['region', 'standing', 'probes', 'regions_only_here', 'regions_speed']}
+            heads={['region', 'standing', 'probes', ...(canCompare ? ['regions_only_here'] : []), 'regions_speed']}
             id={(r) => r.name}
-            row={row}
+            row={(r) => row(r, canCompare)}
           />
           {probes.value.some((p) => p.address) && <p class="small">{t('regions_addresses')}</p>}
         </Panel>

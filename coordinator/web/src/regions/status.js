@@ -31,4 +31,9 @@ export const timesOf = ({ sample }) => ({ now: responseText(sample?.now_us ?? nu
 
 /** @param {RegionStatus} r @param {string} name */
 export const troubleText = (r, name) =>
-  t(`regions_line_${r.trouble}`, { name, n: number(r.failing_only_here.count), of: number(r.monitors), ...timesOf(r) });
+  t(`regions_line_${r.trouble}`, {
+    name,
+    n: number(r.trouble === 'partly_silent' ? r.without_result : r.failing_only_here.count),
+    of: number(r.monitors),
+    ...timesOf(r),
+  });

@@ -13,6 +13,7 @@ export default {
   regions_line_failing: '{name}: {n} of {of} monitors fail only from there, and work from other regions.',
   regions_line_slow: '{name} is slower than usual: responses take {now} instead of {usual}.',
   regions_line_silent: 'No results from {name}: no probe there is working.',
+  regions_line_partly_silent: '{name}: a probe is not working, and {n} of {of} monitors have no result from there.',
   regions_show_monitors: 'Show them',
   regions_show: 'Show regions',
   regions_about: 'If many monitors fail or slow down in only one region, the fault is probably in that region or on its paths.',
@@ -23,6 +24,7 @@ export default {
   regions_trouble_slow: 'Slow',
   regions_trouble_failing: 'Checks fail',
   regions_trouble_silent: 'No results',
+  regions_trouble_partly_silent: 'Some results missing',
   regions_idle: 'No active probe',
   regions_only_here: 'Monitors that fail only here',
   regions_count: '{n} of {of}',
@@ -43,5 +45,7 @@ export default {
   regions_failed_checks: '{n} of {of} checks failed',
   regions_not_counted: 'Not counted in the quorum',
   regions_outages: 'Regional outages in the last {n} days',
-  regions_outages_about: 'All checks from one region failed, but the monitor was not down. They do not lower its availability.',
+  regions_outages_about:
+    'Whole minutes in which all checks from one region failed, but the monitor was not down. They do not lower its availability.',
+  regions_outage_length: 'About {time}',
 };

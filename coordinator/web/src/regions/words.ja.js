@@ -13,6 +13,7 @@ export default {
   regions_line_failing: '{name}：モニター {of} 件中 {n} 件がここからのみ失敗し、他のリージョンからは正常です。',
   regions_line_slow: '{name} が通常より遅くなっています：応答時間は {now}（通常は {usual}）です。',
   regions_line_silent: '{name} から結果が届きません：動作しているプローブがありません。',
+  regions_line_partly_silent: '{name}：動作していないプローブがあり、{of} 件中 {n} 件のモニターに結果がありません。',
   regions_show_monitors: '表示する',
   regions_show: 'リージョンを表示',
   regions_about: '多くのモニターが一つのリージョンでだけ失敗または遅延する場合、原因はそのリージョンか経路にある可能性が高いです。',
@@ -23,6 +24,7 @@ export default {
   regions_trouble_slow: '遅延',
   regions_trouble_failing: 'チェック失敗',
   regions_trouble_silent: '結果なし',
+  regions_trouble_partly_silent: '一部の結果なし',
   regions_idle: '稼働中のプローブなし',
   regions_only_here: 'ここでのみ失敗',
   regions_count: '{of} 件中 {n} 件',
@@ -43,5 +45,7 @@ export default {
   regions_failed_checks: '{of} 回中 {n} 回失敗',
   regions_not_counted: '判定には数えません',
   regions_outages: '過去 {n} 日間のリージョン単位の障害',
-  regions_outages_about: '一つのリージョンからのチェックがすべて失敗しましたが、モニターは停止していません。稼働率には影響しません。',
+  regions_outages_about:
+    '一つのリージョンからのチェックがすべて失敗した時間（分単位）です。モニターは停止しておらず、稼働率には影響しません。',
+  regions_outage_length: '約 {time}',
 };
