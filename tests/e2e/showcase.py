@@ -111,6 +111,7 @@ class Server(socketserver.ThreadingTCPServer):
 
 
 class Web(http.server.BaseHTTPRequestHandler):
+    server_version, sys_version = "envoy", ""
     server: Server
 
     def setup(self) -> None:

@@ -28,10 +28,11 @@ def miss(shop: Showcase, name: str) -> None:
 def save_pictures(browser: Browser, shop: Showcase) -> None:
     """Writes the pictures of the manual, and ends on the overview."""
     os.makedirs(f"{PICTURES}/manual", exist_ok=True)
+    press(browser, "Hide")  # the first steps
     for name, path, height, is_ready in (
-        ("monitor", f"/monitors/{shop.ids['Checkout']}", 700, "document.querySelector('main canvas') && document.body.innerText.includes('Anna Weber')"),
+        ("monitor", f"/monitors/{shop.ids['Checkout']}", 645, "document.querySelector('main canvas') && /checks succeeded.*Anna Weber/s.test(document.body.innerText)"),
         ("notifications", "/notifications", 610, "document.querySelector('.route') && document.querySelector('main').innerText.includes('Anna Weber')"),
-        ("overview", "/", 700, "document.querySelectorAll('.problems button').length === 2 && !document.querySelector('td.l-day:empty')"),
+        ("overview", "/", 780, "document.querySelectorAll('.problems button').length === 2 && !document.querySelector('td.l-day:empty')"),
     ):
         browser.resize(1280, height)
         visit(browser, path)
