@@ -98,7 +98,7 @@ static void add_region(struct table *t, const json_t *region)
 static void add_outage(struct table *t, const json_t *outage)
 {
 	table_add_local(t, member_text(outage, "from"));
-	table_printf(t, "about %" PRId64 " min%s", member_int(outage, "seconds") / 60,
+	table_printf(t, "about %" PRId64 " min%s", value_int(outage, "seconds", 0) / 60,
 		member_text(outage, "to") ? "" : " so far");
 	table_add(t, member_text(outage, "region"));
 	table_add(t, member_text(outage, "reason"));
