@@ -31,7 +31,9 @@ static void what_a_monitor_lacks_is_left_out(void **state UNUSED)
 	char name[] = "shop", organization[] = "acme", target[] = "example.com";
 	struct monitor m = {.name = name, .organization = organization, .target = target};
 
-	assert_row(&(struct overview_row){&m, STATE_UP, UNSET, LABEL_SLOW},
+	assert_row(
+		&(struct overview_row){
+			.m = &m, .state = STATE_UP, .since_wall_ms = UNSET, .label = LABEL_SLOW},
 		json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:n}", "id", ZERO_ID, "name", name,
 			"organization", organization, "type", check_kind_names[m.type], "target",
 			target, "state", "up", "label", "slow", "since"));
@@ -46,7 +48,9 @@ static void assert_text_stays(char *t)
 
 	m.labels.item = labels;
 	m.labels.n = ARRAY_LEN(labels);
-	assert_row(&(struct overview_row){&m, STATE_DOWN, 1500, LABEL_MISSED},
+	assert_row(
+		&(struct overview_row){
+			.m = &m, .state = STATE_DOWN, .since_wall_ms = 1500, .label = LABEL_MISSED},
 		json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:{s:s, s:s}}", "id",
 			ZERO_ID, "name", t, "organization", t, "type", check_kind_names[m.type],
 			"target", t, "state", "down", "label", "missed", "since",
