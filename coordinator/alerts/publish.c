@@ -320,11 +320,17 @@ void alerts_publish_quiet_coordinator_event(struct alerts *a, enum event_type ty
 
 void alerts_post_coordinator_page(struct alerts *a, enum event_type type, json_t *data)
 {
-	const struct alert_event message = coordinator_event(type, data);
+	struct alert_event message = coordinator_event(type, data);
+	struct notify_choice choice = {.reaches = 1U << REACH_WAKES};
+
+	/* In `default`, a channel that only wakes is a recipient only if no other one is. */
+	own_recipients_add(a, data);
+	if (!json_object_get(data, "recipients"))
+		choice.reaches |= 1U << REACH_BOTH;
+	effect_mark(&message, type == EVENT_DEGRADED);
 	char *text = wire_tree(data);
 
-	post(a, &message, text,
-		&(struct notify_choice){.reaches = 1U << REACH_BOTH | 1U << REACH_WAKES});
+	post(a, &message, text, &choice);
 	free(text);
 	json_decref(data);
 }

@@ -3,6 +3,7 @@
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/cluster/stand_by.h"
+#include "coordinator/notify/notify.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -19,8 +20,8 @@
 /* The member and value that identify each incident. They differ from those of the events. */
 static const struct {
 	const char *part, *name;
-} keys[] = {
-	[DEFERRED_DATABASE] = {"store", "connection"}, [DEFERRED_STANDBY] = {"standby", "lost"}};
+} keys[] = {[DEFERRED_DATABASE] = {"store", NOTIFY_STORE_CONNECTION},
+	[DEFERRED_STANDBY] = {"standby", "lost"}};
 
 struct deferred_page {
 	struct coordinator *c;

@@ -41,6 +41,8 @@ extern const struct schema channel_conf_schema;
 /* The member of DATA that names the failing part in such a message: "channel", "store", "backup" and so on. With its value it
  * identifies the problem. NULL: DATA has none of them. */
 const char *notify_part_of(const json_t *data);
+/* The value of "store" in the page about an unreachable database. */
+#define NOTIFY_STORE_CONNECTION "connection"
 
 struct notify;
 struct registry;

@@ -15,6 +15,10 @@ def fail_to_commit(coordinator: Coordinator) -> None:
     equal(coordinator.api.call("POST", "/api/v1/regions", {"name": "tokyo"}).status, 503, "a change")
 
 
+def actions(pager: Pager) -> list[str]:
+    return [d.json["event_action"] for d in pager.deliveries if d.json["dedup_key"] == "quorate-store-connection"]
+
+
 @needs("netns", "root", "servers", seconds=15)
 def test_database_restart_informs(lab: Lab) -> None:
     """A restart of PostgreSQL only informs. A server that responds with an error, because it is full or read-only, pages at once."""
@@ -54,6 +58,20 @@ def test_database_outage_pages_once(lab: Lab) -> None:
     fail_to_commit(pair.first)
     wait_for(pager.pages, "the page")
     pair.server.start()
-    wait_for(lambda: pager.incidents("resolve"), "its resolution")
+    wait_for(lambda: actions(pager)[-1] == "resolve", "its resolution")
     wait_for(lambda: pair.first.status()["outbox"]["pending"] == 0, "an empty outbox")
-    check(len(pager.incidents()) == 1 and pager.incidents() == pager.incidents("resolve"), f"one incident: {pager.pages()}")
+    equal((len(pager.incidents()), actions(pager)), (1, ["resolve", "trigger", "resolve"]), "one incident, after any stale one")
+
+
+@needs("netns", "root", "servers", "slow", seconds=20)
+def test_database_outage_pages_default(lab: Lab) -> None:
+    """A lasting outage wakes a pager of the organization default if nothing else can get it."""
+    server, pager = Postgresql(lab).start(), Pager(lab, "pager")
+    c = coordinator_on(lab, server, wake_after="2s", receivers={"allow": ["127.0.0.1/32"], "ports": [pager.port]}).start(60)
+    c.api.must("PUT", "/api/v1/secrets/key", {"value": pager.channel["pagerduty"]})
+    c.api.must("PUT", "/api/v1/receivers/default", {"channels": [{**pager.channel, "pagerduty": {"secret": "key"}}]})
+    server.crash()
+    fail_to_commit(c)
+    wait_for(pager.pages, "the page", 60)
+    server.start()
+    wait_for(lambda: actions(pager)[-1] == "resolve", "its resolution", 60)

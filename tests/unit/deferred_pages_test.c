@@ -164,14 +164,16 @@ static void a_brief_outage_of_the_database_only_informs(void **state UNUSED)
 	check_rows(WAKE_MS, rows, ARRAY_LEN(rows));
 }
 
+/* A pager first gets a resolve, for an incident that an earlier run may have left open. */
 static void an_outage_that_lasts_wakes_once(void **state UNUSED)
 {
 	static const struct row rows[] = {
-		{PAGER, "D 60 d", "12:trigger 60:resolve"},
+		{PAGER, "D 60 d", "12:resolve 12:trigger 60:resolve"},
 		{SMS, "D 90 d", "12:sms 90:sms"},
 		{PUSH, "D 60 d", "0:quiet 12:loud 60:quiet 60:quiet"},
 		{CHAT, "D 60 d", "0:chat 60:chat"},
-		{PAGER, "D 13 d 1 D 13 d", "12:trigger 13:resolve 26:trigger 27:resolve"},
+		{PAGER, "D 13 d 1 D 13 d",
+			"12:resolve 12:trigger 13:resolve 26:resolve 26:trigger 27:resolve"},
 	};
 	check_rows(WAKE_MS, rows, ARRAY_LEN(rows));
 }
@@ -179,8 +181,8 @@ static void an_outage_that_lasts_wakes_once(void **state UNUSED)
 static void a_crash_loop_adds_up(void **state UNUSED)
 {
 	static const struct row rows[] = {
-		{PAGER, "D 5 d 1 D 5 d 1 D 5 d 1 D 5 d", "14:trigger 35:resolve"},
-		{PAGER, "D 10 d 11 D 10 d", "23:trigger 43:resolve"},
+		{PAGER, "D 5 d 1 D 5 d 1 D 5 d 1 D 5 d", "14:resolve 14:trigger 35:resolve"},
+		{PAGER, "D 10 d 11 D 10 d", "23:resolve 23:trigger 43:resolve"},
 	};
 	check_rows(WAKE_MS, rows, ARRAY_LEN(rows));
 }
@@ -198,8 +200,8 @@ static void a_lost_standby_wakes_after_15_minutes(void **state UNUSED)
 static void a_restart_neither_wakes_nor_leaves_an_incident_open(void **state UNUSED)
 {
 	static const struct row rows[] = {
-		{PAGER, "D 20 R", "12:trigger 32:resolve"},
-		{PAGER, "D 20 R 5 D 30 d", "12:trigger 67:resolve"},
+		{PAGER, "D 20 R", "12:resolve 12:trigger 32:resolve"},
+		{PAGER, "D 20 R 5 D 30 d", "12:resolve 12:trigger 67:resolve"},
 		{PAGER, "S 850 R 5 S 30", "840:trigger"},
 		{PAGER, "S 10 R 5 S 30 s", ""},
 		{SMS, "S 10 R", ""},

@@ -13,6 +13,7 @@
 #include "coordinator/messages/outage_facts.h"
 #include "coordinator/messages/short_reason.h"
 #include "coordinator/notify/channels/incident_key.h"
+#include "coordinator/notify/notify.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -90,8 +91,13 @@ static bool needs_new_incident(const struct notification *notification)
 
 	if (notification->effect != EFFECT_WAKES)
 		return false;
-	if (event->type == EVENT_DEGRADED) /* it is repeated for another critical alert */
-		return json_object_get(event->data, "critical_alert") != NULL;
+	/*
+	 * A failing channel is reported again for another critical alert. The incident of a
+	 * database outage is still open if the coordinator exited before it could store it.
+	 */
+	if (event->type == EVENT_DEGRADED)
+		return json_object_get(event->data, "critical_alert") ||
+		       text_same(value_text(event->data, "store", NULL), NOTIFY_STORE_CONNECTION);
 	return event->type == EVENT_CHANGED && event->alert.state == ALERT_OPEN;
 }
 
