@@ -6,9 +6,10 @@ build/web/files.c: $(filter-out %.mk,$(wildcard coordinator/web/*.* coordinator/
 	$(Q)sh coordinator/web/packages.sh $(@D) --omit=dev
 	$(if $(V),,@echo "  WEB   coordinator/web")
 	$(Q)rm -rf $(@D)/src && cp -r coordinator/web/. $(@D) && cd $(@D) && flock .lock node build.mjs $(@F)
-build/web/none.c:
+# tests/operations replaces this array by one with two files, which clang's ASan checks against the size that it has here.
+build/web/none.c: coordinator/web/web.mk
 	@mkdir -p $(@D)
-	@printf '%s\n' '#include "coordinator/api/pages/pages.h"' 'const struct web_file web_files[1] = {{0}};' 'const size_t web_files_n = 0;' >$@
+	@printf '%s\n' '#include "coordinator/api/pages/pages.h"' 'const struct web_file web_files[2] = {{0}};' 'const size_t web_files_n = 0;' >$@
 # Only the type checker reads the types of the API. The generator needs an older TypeScript, so it is among the packages of tests/client.
 build/web/openapi.d.ts: docs/reference/openapi.json build/client/.done build/web/.packages
 	$(Q)build/client/node_modules/.bin/openapi-typescript $< --default-non-nullable=false -o $@ >/dev/null
