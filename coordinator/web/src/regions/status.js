@@ -11,7 +11,7 @@ import { responseText } from './result.jsx';
 /** @typedef {Api<'region_status'>} RegionStatus */
 
 const EVERY_MS = 15000;
-const EACH_MS = 1; // the coordinator reads every monitor, so many of them are requested less often
+const EACH_MS = 3; // the coordinator reads every monitor, so many of them are requested less often
 
 /** Changes when the status should be requested at once: with the probes, and as the failures in one region double or halve. */
 const symptoms = computed(() => {
