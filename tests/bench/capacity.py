@@ -125,8 +125,6 @@ def many_probes(lab: Lab, n: int) -> None:
     figures["alerts"] = str(len(c.alerts()))
     for what, text in figures.items():
         show(what, text)
-    if os.environ.get("FIGURES"):
-        print("figures: " + json.dumps({"table": "many probes", "rows": {what: {f"{n} probes": text} for what, text in figures.items()}}))
 
 
 def main() -> None:
