@@ -57,9 +57,9 @@ struct check_traits {
 	bool connects;      /* it uses TCP, and a result has the address that did not accept it */
 	bool needs_browser; /* it takes a browser's capacity, and its failures have screenshots */
 	bool has_steps;     /* a monitor is incomplete without `steps` */
-	bool measures_rtt;  /* its time is judged by expect.rtt, not by expect.response_time */
-	bool one_response;  /* it judges the status and the body of one HTTP response */
-	bool counts_days;   /* the value of a result is the number of days until an expiry */
+	bool measures_rtt; /* its time is compared with expect.rtt, not with expect.response_time */
+	bool one_response; /* it evaluates the status and the body of one HTTP response */
+	bool counts_days;  /* the value of a result is the number of days until an expiry */
 	/* No probe runs this type. The coordinator observes the events itself, so there is no
 	 * quorum. */
 	bool witnessed;

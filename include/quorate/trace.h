@@ -23,7 +23,7 @@ enum trace_outcome {
 	TRACE_OPEN,        /* the port accepts connections */
 	TRACE_REFUSED,     /* a TCP reset */
 	TRACE_UNREACHABLE, /* the last hop sent the ICMP error of this name */
-	TRACE_PROHIBITED,  /* likewise */
+	TRACE_PROHIBITED,  /* the last hop sent the ICMP error "administratively prohibited" */
 };
 extern const char *const trace_outcome_names[]; /* NULL-terminated */
 
