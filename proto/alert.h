@@ -41,7 +41,7 @@ struct alert_objective {
 
 struct alert_reason {
 	char *code; /* of a check (quorate/reason.h), or of the coordinator, such as "quorum.flapping" */
-	char *text;    /* what was seen */
+	char *text;    /* a description of the finding */
 	char *pattern; /* of a failures alert, one of the above; NULL: 0.6.0 or older wrote it */
 	bool blocked;  /* the target blocks all seats */
 	bool unconfirmed; /* the alert only informs: one seat saw its certificate, or its seats fail together */
@@ -126,14 +126,15 @@ struct alert {
 	struct json_block observed, quorum, votes, labels;
 	struct json_block monitors; /* names that the alert of a probe lists */
 	struct json_block paths, picture;
-	struct json_block regions, changes; /* who sees its outage, and what changed before it */
+	struct json_block regions,
+		changes; /* the regions that see the outage, and the changes that preceded it */
 	struct alert_opening opening;
 	struct json_block recovery; /* the quorum and the votes that have closed it */
 	struct json_block
 		superseded; /* former names and severities, for receivers that identify alerts by them */
 	struct json_block
-		receivers; /* the organization's channels that have got it, or are going to */
-	char *time_zone;   /* only in messages: that of the organization */
+		receivers; /* the organization's channels that have received the alert, or will receive it */
+	char *time_zone; /* only in messages: that of the organization */
 	struct json_block others;
 };
 extern const struct schema alert_schema, alert_monitor_schema, alert_probe_schema,

@@ -22,7 +22,7 @@
 	X(BUNDLE_OPENED, "alerts.opened") /* of one organization in a mass flip */ \
 	X(BUNDLE_CLOSED, "alerts.closed") \
 	X(DIGEST, "alerts.digest") \
-	X(STILL_OPEN, "alerts.open")      /* repeated for receivers that forget */ \
+	X(STILL_OPEN, "alerts.open")      /* repeated for receivers that let alerts expire */ \
 	X(DEGRADED, "coordinator.degraded") \
 	X(RECOVERED, "coordinator.recovered") \
 	X(JUMPED, "organization.jumped") \
@@ -35,7 +35,7 @@ enum event_type { EVENT_TYPE_ROWS(EVENT_TYPE_ENUM) EVENT_UNKNOWN };
 #undef EVENT_TYPE_ENUM
 extern const char *const event_type_names[]; /* by enum event_type; NULL for EVENT_UNKNOWN */
 
-/* What the data of an event is. The prefix of the type says so, also for a type of a later version. */
+/* The kind of data in an event. It follows from the prefix of the type, also for a type of a later version. */
 enum event_topic { TOPIC_OTHER, TOPIC_ALERT, TOPIC_MANY_ALERTS, TOPIC_COORDINATOR };
 enum event_topic event_topic_of(const char *type); /* TYPE may be NULL */
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Pure: no clock, no I/O. Probe and coordinator both judge by this file, so they agree. */
+/* Pure: no clock, no I/O. Probe and coordinator both use this file, so they agree. */
 #include "proto/capabilities.h"
 
 #include "proto/base/i18n.h"
@@ -156,7 +156,7 @@ const struct schema capabilities_schema = {.name = "capabilities",
 	.n_fields = ARRAY_LEN(capabilities_fields),
 	.size_bytes = sizeof(struct capabilities)};
 
-/* ---- the judgement */
+/* ---- matching a monitor against the capabilities */
 
 void capabilities_policy(const struct capabilities *can, struct policy *out)
 {
@@ -172,8 +172,8 @@ void capabilities_policy(const struct capabilities *can, struct policy *out)
 	}
 }
 
-/* Reads the address when M's target is one. Returns false for a name. */
-static bool literal_of(const char *host, struct sockaddr_storage *out)
+/* Parses HOST as an IP address. Returns false for a name. */
+static bool parse_ip_literal(const char *host, struct sockaddr_storage *out)
 {
 	struct sockaddr_in *v4 = (struct sockaddr_in *)out;
 	struct sockaddr_in6 *v6 = (struct sockaddr_in6 *)out;
@@ -185,7 +185,7 @@ static bool literal_of(const char *host, struct sockaddr_storage *out)
 	return out->ss_family != AF_UNSPEC;
 }
 
-/* FAMILY_AUTO: any will do. */
+/* The address family that M needs. FAMILY_AUTO: either one. */
 static int family_needed(const struct monitor *m, const struct sockaddr_storage *literal)
 {
 	if (literal->ss_family == AF_INET)
@@ -204,7 +204,7 @@ static bool has_family(const struct capabilities *can, int family)
 	return family == FAMILY_IPV4 ? can->ipv4 : can->ipv6;
 }
 
-static bool lists(const struct strings *list, const char *text)
+static bool list_allows(const struct strings *list, const char *text)
 {
 	return list->n == 0 || !text || strings_have(list, text);
 }
@@ -223,11 +223,11 @@ static const char *method_of(const struct monitor *m, size_t i)
 }
 
 /* A method that M needs and a probe with these capabilities does not send; NULL: there is none. */
-static const char *refused_method(const struct capabilities *can, const struct monitor *m)
+static const char *forbidden_method(const struct capabilities *can, const struct monitor *m)
 {
 	const char *name;
 	for (size_t i = 0; can->methods.n > 0 && (name = method_of(m, i)) != NULL; i++)
-		if (!lists(&can->methods, name))
+		if (!list_allows(&can->methods, name))
 			return name;
 	return NULL;
 }
@@ -250,7 +250,7 @@ static bool runs_type(const struct capabilities *can, int type)
 				 : strings_have(&can->types, check_kind_names[type]);
 }
 
-/* Whether the release of a probe that announced CAN knows the first types only. */
+/* Whether the probe that announced CAN is of a release that supports only the first check types. */
 static bool is_old(const struct capabilities *can)
 {
 	if (can->types.n != 0 && can->types.n != CHECK_KINDS_0_1_0)
@@ -266,8 +266,8 @@ static const char *organization_of(const struct monitor *m)
 	return m->organization ? m->organization : ORGANIZATION_DEFAULT;
 }
 
-/* Whether the host that M contacts may be an address, at a glance: most are names, and a million
- * judgements are made when a large network is seated anew. */
+/* A quick test of whether the host that M contacts may be an IP address. Most hosts are names,
+ * and reassigning the seats of a large network takes a million calls. */
 static bool may_be_literal(const struct monitor *m)
 {
 	enum target_form form = check_traits(m->type)->target;
@@ -291,8 +291,8 @@ enum restriction capabilities_check(
 	int port = 0;
 	if (policy->n_ports || may_be_literal(m))
 		monitor_destination(m, host, &port);
-	bool is_literal = may_be_literal(m) && literal_of(host, &literal);
-	if (!lists(&can->organizations, organization_of(m)))
+	bool is_literal = may_be_literal(m) && parse_ip_literal(host, &literal);
+	if (!list_allows(&can->organizations, organization_of(m)))
 		return RESTRICTION_ORGANIZATION;
 	if (m->type == CHECK_BROWSER && can->browser_checks_per_minute == UNSET)
 		return RESTRICTION_AGE;
@@ -302,7 +302,7 @@ enum restriction capabilities_check(
 		return RESTRICTION_BROWSER;
 	if (!can->compares && same_rule_is_set(&m->expect->same))
 		return RESTRICTION_SAME;
-	if (refused_method(can, m) != NULL)
+	if (forbidden_method(can, m) != NULL)
 		return RESTRICTION_METHOD;
 	if (m->interval_ms < can->min_interval_ms)
 		return RESTRICTION_INTERVAL;
@@ -322,7 +322,7 @@ enum restriction capabilities_check(
 	return RESTRICTION_NONE;
 }
 
-/* ---- words */
+/* ---- messages */
 
 static const char *missing_family(const struct capabilities *can, int needed)
 {
@@ -338,7 +338,7 @@ char *restriction_text_translated(enum restriction restriction, const struct cap
 	struct sockaddr_storage literal;
 	int port;
 	monitor_destination(m, host, &port);
-	(void)literal_of(host, &literal);
+	(void)parse_ip_literal(host, &literal);
 	switch (restriction) {
 	case RESTRICTION_NONE:
 		tr_format(out, RESTRICTION_TEXT_SIZE, "may and can");
@@ -358,7 +358,7 @@ char *restriction_text_translated(enum restriction restriction, const struct cap
 			check_kind_names[m->type]);
 		break;
 	case RESTRICTION_METHOD:
-		tr_format(out, RESTRICTION_TEXT_SIZE, "sends no %s", refused_method(can, m));
+		tr_format(out, RESTRICTION_TEXT_SIZE, "sends no %s", forbidden_method(can, m));
 		break;
 	case RESTRICTION_INTERVAL:
 		tr_format(out, RESTRICTION_TEXT_SIZE, "checks no more often than every %s",

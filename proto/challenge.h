@@ -11,7 +11,7 @@ struct challenge {
 
 /* Returns the value of the response header NAME, borrowed; or NULL. */
 typedef const char *(*challenge_header_fn)(const char *name, const void *arg);
-/* Returns the challenge that a response with STATUS is, or NULL. */
+/* Returns the challenge that a response with STATUS and these headers contains, or NULL. */
 const struct challenge *challenge_find(int64_t status, challenge_header_fn header, const void *arg);
 
 #endif

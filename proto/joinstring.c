@@ -57,7 +57,7 @@ int join_check_pins(const void *value, const char **why)
 
 	*why = "sha256// and the base64 of a public key's SHA-256";
 	for (size_t i = 0; i < list->n; i++) {
-		if (!pin_is(list->item[i]))
+		if (!pin_is_valid(list->item[i]))
 			return -1;
 	}
 	return 0;
@@ -181,7 +181,7 @@ static char *encode(const struct form *form, const struct join_string *j)
 	return line;
 }
 
-/* The JSON text of the base64url TEXT, NUL-terminated; NULL: it is none. */
+/* Decodes the base64url TEXT to a NUL-terminated string. Returns NULL if TEXT is invalid or empty. */
 static char *decode_base64(const char *text, size_t n, size_t *out_size)
 {
 	char *out = mem_alloc(n + 1);
@@ -196,7 +196,7 @@ static char *decode_base64(const char *text, size_t n, size_t *out_size)
 	return out;
 }
 
-static int refuse(struct problems *p, const char *what)
+static int reject_join_string(struct problems *p, const char *what)
 {
 	problems_add(p, "", "%s", what);
 	return -1;
@@ -221,19 +221,21 @@ static int decode_line(const struct form *form, const char *text, size_t size_by
 	while (size_bytes && isspace((unsigned char)text[size_bytes - 1]))
 		size_bytes--;
 	if (size_bytes == 0)
-		return refuse(p, "there is no join string; accepted: the line that 'quorate probe "
-				 "add' printed");
+		return reject_join_string(p,
+			"there is no join string; accepted: the line that 'quorate probe "
+			"add' printed");
 	if (size_bytes > JOIN_STRING_MAX_BYTES)
-		return refuse(p, "longer than 4096 bytes; accepted: one join string");
+		return reject_join_string(p, "longer than 4096 bytes; accepted: one join string");
 	if (!begins_with(text, size_bytes, form->prefix))
-		return refuse(p, begins_with(text, size_bytes, form->other_prefix) ? form->other
-										   : form->unknown);
+		return reject_join_string(p, begins_with(text, size_bytes, form->other_prefix)
+						     ? form->other
+						     : form->unknown);
 	json = decode_base64(text + prefix_bytes, size_bytes - prefix_bytes, &json_size);
 	object = json ? json_loadb(json, json_size, JSON_REJECT_DUPLICATES, NULL) : NULL;
 	if (object)
 		result = schema_decode(form->schema, SCHEMA_WIRE, object, out, p);
 	else
-		result = refuse(p, "the join string is damaged; copy the whole line");
+		result = reject_join_string(p, "the join string is damaged; copy the whole line");
 	if (json)
 		explicit_bzero(json, json_size);
 	free(json);
@@ -251,7 +253,7 @@ static int decode(const struct form *form, const char *text, size_t size_bytes,
 
 	schema_defaults(&join_string_schema, out);
 	if (!line)
-		return refuse(p, why);
+		return reject_join_string(p, why);
 	result = decode_line(form, line, n, out, p);
 	explicit_bzero(line, n);
 	free(line);

@@ -27,17 +27,17 @@ struct join_string {
 	struct strings pins; /* "sha256//BASE64" of the coordinator's public key: any of them */
 	char *ca_name;       /* instead of pins: the name in its certificate; NULL: none */
 	char *probe;
-	char *organization; /* the one that it serves, for good; NULL: it is shared */
-	char *secret;       /* SECRET */
+	char *organization; /* the only organization that the probe serves, permanently; NULL: it is shared */
+	char *secret; /* SECRET */
 	int64_t expires_wall_ms;
 };
 extern const struct schema join_string_schema;
 
-/* The line without a newline, owned by the caller; NULL: it would be too long. */
+/* Returns the join string without a newline, or NULL if it would be too long. The caller frees it. */
 char *join_string_encode(const struct join_string *j);
 /*
- * TEXT as it was typed or piped: SIZE_BYTES, with blanks or line ends around it. 0 and OUT, or -1
- * and PROBLEMS; clear OUT in both cases.
+ * Decodes SIZE_BYTES of TEXT, which may be surrounded by whitespace. Returns 0, or -1 with
+ * errors in P. Clear OUT in both cases.
  */
 MUST_CHECK int join_string_decode(
 	const char *text, size_t size_bytes, struct join_string *out, struct problems *p);
@@ -55,10 +55,10 @@ struct join_request {
 extern const struct schema join_request_schema;
 void join_request_clear(struct join_request *r); /* wipes both */
 
-/* A field rule: HOST:PORT, [IPV6]:PORT. Of a FIELD_STRINGS: of each. */
+/* Validates a FIELD_STRINGS: each item is HOST:PORT or [IPV6]:PORT. */
 int join_check_addresses(const void *value, const char **why);
 bool join_address_is_loopback(const char *address); /* ADDRESS is HOST:PORT */
-/* A field rule of a FIELD_STRINGS: each is "sha256//" and the base64 of 32 bytes. */
+/* Validates a FIELD_STRINGS: each item is "sha256//" and the base64 of 32 bytes. */
 int join_check_pins(const void *value, const char **why);
 
 #endif

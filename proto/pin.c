@@ -30,7 +30,7 @@ int pin_of_key(const struct evp_pkey_st *key, char pin[PIN_SIZE])
 }
 
 /* 32 bytes are 43 characters of base64 and one '='. */
-bool pin_is(const char *text)
+bool pin_is_valid(const char *text)
 {
 	if (strlen(text) != PIN_SIZE - 1 || strncmp(text, PIN_PREFIX, PREFIX_BYTES) != 0 ||
 		text[PIN_SIZE - 2] != '=')

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The pin of a public key: "sha256//" and the base64 of the SHA-256 of its SubjectPublicKeyInfo, as
- * curl writes it (--pinnedpubkey). Whoever knows the pin recognises the server without a
- * certification authority, and also after the certificate of the same key was renewed.
+ * curl writes it (--pinnedpubkey). A client with the pin authenticates the server without a certificate authority, and also after the certificate of the same key was renewed.
  */
 #ifndef QUORATE_PROTO_PIN_H
 #define QUORATE_PROTO_PIN_H
@@ -15,10 +14,10 @@
 struct evp_pkey_st; /* OpenSSL's EVP_PKEY */
 struct ssl_ctx_st;  /* OpenSSL's SSL_CTX */
 
-/* 0, or -1 and an empty PIN: OpenSSL cannot write KEY, or KEY is NULL. */
+/* Returns 0, or -1 with an empty PIN if KEY is NULL or OpenSSL cannot encode it. */
 int pin_of_key(const struct evp_pkey_st *key, char pin[PIN_SIZE]);
 /* Whether TEXT has the form of a pin. */
-bool pin_is(const char *text);
+bool pin_is_valid(const char *text);
 /*
  * Makes an HTTP client ask for a certificate with one of PINS, which ";" separates. The pins are
  * offered as protocols (ALPN) after http/1.1, so other servers ignore them, and proxies can still

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What texts for people call a seat: a region if each seat is one, and otherwise a location. */
+/* The word for a seat in messages: "region" if each seat is one region, and otherwise "location". */
 #ifndef QUORATE_SEAT_NOUN_H
 #define QUORATE_SEAT_NOUN_H
 

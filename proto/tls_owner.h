@@ -15,7 +15,7 @@ struct tls_owner {
 	struct ssl_ctx_st *ctx; /* NULL: it is not attached */
 };
 
-/* Makes DATA that of the connections of CTX. Detaches OWNER from an earlier context. */
+/* Attaches DATA to the connections of CTX. Detaches OWNER from an earlier context. */
 void tls_owner_attach(struct tls_owner *owner, struct ssl_ctx_st *ctx, void *data);
 /* To be called before the data is freed. May be called twice. */
 void tls_owner_detach(struct tls_owner *owner);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Requests for a path and their answers, as the link carries them. */
+/* Traceroute requests and their responses, as the link carries them. */
 #ifndef QUORATE_PROTO_TRACE_H
 #define QUORATE_PROTO_TRACE_H
 

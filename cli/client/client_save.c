@@ -35,7 +35,7 @@ static char *lasting_pins(struct client *client)
 	size_t n = strlen(client->seen_pin);
 
 	if (pins && strncmp(pins, client->seen_pin, n) == 0 && pins[n] == ';' &&
-		pin_is(pins + n + 1))
+		pin_is_valid(pins + n + 1))
 		return pins;
 	free(pins);
 	return mem_strdup(client->pins);

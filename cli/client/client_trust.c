@@ -20,7 +20,7 @@ static int check_pins(const struct client *c, const char *pins, const char *from
 {
 	char *copy = mem_strdup(pins), *rest = copy, *one;
 
-	while ((one = strsep(&rest, ";")) && pin_is(one))
+	while ((one = strsep(&rest, ";")) && pin_is_valid(one))
 		;
 	if (one)
 		client_say(c,

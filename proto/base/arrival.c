@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * With each read, TCP reports the time of the last packet that was touched. A read that neither
- * takes bytes (MSG_PEEK) nor copies them (MSG_TRUNC) touches all waiting ones. The time is that of
+ * With each read, TCP reports the time of the last packet that was touched. A read that neither consumes bytes (MSG_PEEK) nor copies them (MSG_TRUNC) touches all waiting ones. The time is that of
  * the wall clock. Therefore only its difference to the present wall-clock time is used.
  *
  * That packet is the last one of the stream, not the last one to arrive. If an earlier one was lost
@@ -22,10 +21,10 @@
 #include <time.h>
 
 #define TICK_MAX_US 10000 /* with CONFIG_HZ=100 */
-/* Younger bytes, which are nearly all, are not worth another system call. */
+/* Nearly all bytes are younger than this. Their timestamp is used without a further system call. */
 #define TRUSTED_AGE_US 2000
 
-static int want(int fd)
+static int enable_timestamps(int fd)
 {
 	const int on = 1;
 	return setsockopt(fd, SOL_SOCKET, SO_TIMESTAMPNS, &on, sizeof(on));
@@ -34,14 +33,14 @@ static int want(int fd)
 /* The kernel notes the time of packets while at least one socket of the machine asks for it.
  * Switching that on and off is expensive, since the kernel modifies its own code. So an unused
  * socket keeps it on, and the sockets of checks ask as late as possible. */
-static void want_for_good(void)
+static void keep_timestamps_enabled(void)
 {
 	static int keeper = -1;
 	if (keeper != -1)
 		return;
 	keeper = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (keeper != -1)
-		(void)want(keeper);
+		(void)enable_timestamps(keeper);
 }
 
 int64_t arrival_instant_us(int64_t now_us, int64_t wall_us, int64_t stamp_us)
@@ -91,13 +90,14 @@ int64_t arrival_newest_us(int fd, size_t *bytes)
 		.msg_control = control.bytes,
 		.msg_controllen = sizeof(control.bytes)};
 	int waiting = 0;
-	want_for_good();
-	/* If no bytes are waiting, reading would take an error, such as a reset, from the
+	keep_timestamps_enabled();
+	/* If no bytes are waiting, reading would consume an error, such as a reset, from the
 	 * connection. */
 	if (ioctl(fd, SIOCINQ, &waiting) == -1 || waiting <= 0)
 		return 0;
 	*bytes = nowhere.iov_len = (size_t)waiting;
-	if (want(fd) == -1 || recvmsg(fd, &m, MSG_PEEK | MSG_TRUNC | MSG_DONTWAIT) <= 0)
+	if (enable_timestamps(fd) == -1 ||
+		recvmsg(fd, &m, MSG_PEEK | MSG_TRUNC | MSG_DONTWAIT) <= 0)
 		return 0;
 	return read_stamp_us(fd, &m);
 }

@@ -11,7 +11,7 @@
 
 /* Returns when the newest waiting bytes of the TCP socket FD became readable, as an instant of
  * clock_now_us(), and in *BYTES how many are waiting. Neither the bytes nor an error of the
- * connection are taken from the socket. 0: none are waiting, or the kernel has not noted the time
+ * connection are consumed from the socket. 0: none are waiting, or the kernel has not noted the time
  * (before Linux 4.14, and until shortly after the first call). */
 int64_t arrival_newest_us(int fd, size_t *bytes);
 /* Converts the wall-clock time STAMP_US to a monotonic instant. WALL_US is what the wall clock

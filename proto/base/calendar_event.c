@@ -53,7 +53,7 @@ static void add_range(struct calendar_set *set, const struct unit *unit, int fro
 
 /* ---- parsing */
 
-/* Moves *AT behind PREFIX, if that stands there. */
+/* Advances *AT past PREFIX, if the text begins with it. */
 static bool skip(const char **at, const char *prefix)
 {
 	if (strncasecmp(*at, prefix, strlen(prefix)) != 0)
@@ -62,7 +62,7 @@ static bool skip(const char **at, const char *prefix)
 	return true;
 }
 
-/* -1: there is no number at *AT, or an absurd one. */
+/* Returns -1 if there is no number at *AT, or it is 100000 or more. */
 static int read_number(const char **at)
 {
 	int value = isdigit((unsigned char)**at) ? 0 : -1;
@@ -245,7 +245,7 @@ int calendar_event_parse(const char *text, struct calendar_event *out, const cha
 
 /* ---- the next time */
 
-/* The first second of a day from FROM on; -1: there is none. */
+/* The first matching second of a day at or after FROM; -1: there is none. */
 static int next_second(const struct calendar_event *e, int from)
 {
 	while (from < 86400) {

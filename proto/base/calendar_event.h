@@ -13,7 +13,7 @@
 
 #define CALENDAR_EVENT_ZONE_SIZE 65
 
-/* A bit for each value. That of a year is its distance from 1970. */
+/* A bit for each value. The bit of a year is its distance from 1970. */
 struct calendar_set {
 	uint64_t word[4];
 };
@@ -27,7 +27,7 @@ struct calendar_event {
 
 /* Returns 0, or -1 and in *WHY the end of a sentence about TEXT: "has an hour that is not from 0 to 23". */
 MUST_CHECK int calendar_event_parse(const char *text, struct calendar_event *out, const char **why);
-/* The first time of E from FROM_S on, both in seconds since 1970-01-01 00:00 local time. INT64_MAX: there is none. */
+/* The first occurrence of E at or after FROM_S, both in seconds since 1970-01-01 00:00 local time. INT64_MAX: there is none. */
 int64_t calendar_event_next(const struct calendar_event *e, int64_t from_s);
 
 #endif

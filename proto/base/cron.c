@@ -30,7 +30,7 @@ static const struct {
 	{"@weekly", "0 0 * * 0"}, {"@monthly", "0 0 1 * *"}, {"@yearly", "0 0 1 1 *"},
 	{"@annually", "0 0 1 1 *"}};
 
-/* Reads a number of at most two digits, or a name, and moves *AT behind it. Returns -1 for anything else. */
+/* Reads a number of at most two digits, or a name, and moves *AT past it. Returns -1 for anything else. */
 static int read_value(const char **at, const struct unit *unit)
 {
 	int value = 0, digits = 0;
@@ -85,8 +85,8 @@ static int read_field(const char **at, const struct unit *unit, uint64_t *set)
 	}
 }
 
-/* Whether a year has such a day: not the 30th of February. */
-static bool comes(const struct cron *c)
+/* Whether C matches a date that exists, unlike 30 February. */
+static bool has_possible_date(const struct cron *c)
 {
 	static const int longest[] = {31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
 
@@ -132,10 +132,10 @@ int cron_parse(const char *text, struct cron *out, const char **why)
 			text = short_forms[i].means;
 	if (read_fields(text, out, why) == -1)
 		return -1;
-	if (out->weekdays >> 7 & 1) /* both are Sunday */
+	if (out->weekdays >> 7 & 1) /* 0 and 7 are both Sunday */
 		out->weekdays |= 1;
 	*why = "specifies a date that does not exist";
-	return comes(out) ? 0 : -1;
+	return has_possible_date(out) ? 0 : -1;
 }
 
 bool cron_is_day(const struct cron *c, int month, int day, int weekday)

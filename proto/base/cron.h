@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Cron expressions, as crontab(5) describes them: five fields for minute, hour, day of the month, month and day of the week,
- * or a short form such as @daily. Pure: which instant a time of the day is depends on a time zone, and is not known here.
+ * or a short form such as @daily. Pure: times are local, and the caller applies the time zone.
  */
 #ifndef QUORATE_BASE_CRON_H
 #define QUORATE_BASE_CRON_H
@@ -14,7 +14,7 @@
 /* A bit for each value: minutes 0 … 59, hours 0 … 23, days 1 … 31, months 1 … 12, weekdays 0 (Sunday) … 6. */
 struct cron {
 	uint64_t minutes, hours, days, months, weekdays;
-	/* The field begins with a star. When neither does, one of both days is enough. */
+	/* The field begins with a star. If neither does, a day needs to match only one of the two fields. */
 	bool any_day, any_weekday;
 	/* The minute or the hour begins with a star. When the clocks change, cron(8) runs such a job by the new time at once: it
 	 * makes up no skipped run, and runs it again in a repeated hour. */
@@ -27,7 +27,7 @@ struct cron {
 MUST_CHECK int cron_parse(const char *text, struct cron *out, const char **why);
 /* Whether the job runs on such a day at all. */
 bool cron_is_day(const struct cron *c, int month, int day, int weekday);
-/* The first minute of the day (0 … 1439) from FROM on; -1: there is none. */
+/* The first matching minute of the day (0 … 1439) at or after FROM; -1: there is none. */
 int cron_minute(const struct cron *c, int from);
 
 #endif

@@ -29,7 +29,7 @@ static const struct {
 	{"now", 0, 0, false, FORM_SECONDS},
 };
 
-/* The index of the name that the N bytes of TEXT are; ARRAY_LEN(names): none. */
+/* The index in `names` of the N bytes at TEXT; ARRAY_LEN(names): not found. */
 static size_t find(const char *text, size_t n)
 {
 	size_t i = 0;

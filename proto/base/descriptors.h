@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Keeps the last file descriptors from clients, so that a program that they flood can still open
- * its files and send its notifications.
+ * Reserves the last file descriptors, so that a program that is flooded with connections can
+ * still open its files and send its notifications.
  */
 #ifndef QUORATE_BASE_DESCRIPTORS_H
 #define QUORATE_BASE_DESCRIPTORS_H

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/* The room for N bytes in either form of base64, with the NUL. */
+/* The buffer size for N bytes in either form of base64, with the NUL. */
 #define BASE64_SIZE(n) (((n) + 2) / 3 * 4 + 1)
 
 /* Each writes a text with a NUL to OUT, and returns its length. base64 has "+", "/" and padding;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Bytes that a text cannot have, written with escapes as in C: \xHH is the byte with these two
+ * Bytes that a string cannot contain, written with escapes as in C: \xHH is the byte with these two
  * hexadecimal digits, \0 a NUL, \r \n \t are line ends and tabulators, and \\ is a backslash.
  */
 #ifndef QUORATE_BASE_ESCAPE_H

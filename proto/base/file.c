@@ -117,8 +117,8 @@ static int write_all(int fd, const char *data, size_t size_bytes)
 	return 0;
 }
 
-/* A folder may be writable without being readable, and some file systems cannot synchronize one. */
-static int sync_folder(const char *folder)
+/* A directory may be writable without being readable, and some file systems cannot synchronize one. */
+static int sync_directory(const char *folder)
 {
 	int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
@@ -146,7 +146,7 @@ int file_replace(const char *path, const void *data, size_t size_bytes, mode_t m
 	error = errno;
 	if (result == -1 && fd != -1)
 		(void)unlink(temporary);
-	if (result == 0 && sync && (result = sync_folder(folder)) == -1)
+	if (result == 0 && sync && (result = sync_directory(folder)) == -1)
 		error = errno;
 	free(temporary);
 	free(copy);

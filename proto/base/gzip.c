@@ -9,7 +9,7 @@
 #include <string.h>
 #include <zlib.h>
 
-#define LEVEL       4 /* more takes twice the time, and saves a tenth */
+#define LEVEL       4 /* a higher level takes twice the time, and saves a tenth */
 #define MEMORY      8
 #define GZIP_WINDOW (15 + 16)
 /* With larger tables, clearing them would take longer than compressing a short text. */
@@ -32,7 +32,7 @@ struct gzip *gzip_new(void)
 	return g;
 }
 
-/* Compresses what waits. FLUSH: Z_NO_FLUSH, or Z_FINISH for the end. */
+/* Compresses the pending input. FLUSH: Z_NO_FLUSH, or Z_FINISH for the end. */
 static void compress_piece(struct gzip *g, int flush)
 {
 	unsigned char piece[PIECE_BYTES];
@@ -70,7 +70,7 @@ void gzip_free(struct gzip *g)
 	free(g);
 }
 
-int gzip_unfold(const void *data, size_t size_bytes, struct buf *out)
+int gzip_decompress(const void *data, size_t size_bytes, struct buf *out)
 {
 	unsigned char piece[PIECE_BYTES];
 	z_stream z = {
@@ -89,7 +89,7 @@ int gzip_unfold(const void *data, size_t size_bytes, struct buf *out)
 	return rc == Z_STREAM_END ? 0 : -1;
 }
 
-size_t gzip_fold_short(
+size_t gzip_compress_short(
 	const char *dictionary, const char *text, size_t text_bytes, void *out, size_t room_bytes)
 {
 	z_stream z = {.next_in = (Bytef *)(uintptr_t)text,
@@ -106,7 +106,7 @@ size_t gzip_fold_short(
 	return fits ? room_bytes - z.avail_out : 0;
 }
 
-void gzip_unfold_short(
+void gzip_decompress_short(
 	const char *dictionary, const void *data, size_t size_bytes, char *out, size_t text_bytes)
 {
 	z_stream z = {.next_in = (Bytef *)(uintptr_t)data,

@@ -49,7 +49,7 @@ static inline bool member_is_true(const json_t *object, const char *name)
 	return json_is_true(json_object_get(object, name));
 }
 
-/* The index of NAME in NAMES, which NULL ends. OTHERWISE if NAME is NULL or not among them. */
+/* The index of NAME in NAMES, which is NULL-terminated. OTHERWISE if NAME is NULL or not among them. */
 static inline int name_index(const char *const *names, const char *name, int otherwise)
 {
 	for (int i = 0; name && names[i]; i++)

@@ -11,7 +11,7 @@
 
 #define NEAREST_MAX_BYTES 64
 
-static size_t least(size_t a, size_t b)
+static size_t min_size(size_t a, size_t b)
 {
 	return a < b ? a : b;
 }
@@ -32,16 +32,16 @@ static size_t distance(const char *a, const char *b, size_t most)
 		size_t least_here = i;
 		row[0] = i;
 		for (size_t j = 1; j <= n; j++) {
-			row[j] = least(
+			row[j] = min_size(
 				last[j - 1] +
 					(tolower((unsigned char)a[i - 1]) ==
 								tolower((unsigned char)b[j - 1])
 							? 0
 							: 1),
-				least(last[j], row[j - 1]) + 1);
+				min_size(last[j], row[j - 1]) + 1);
 			if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
-				row[j] = least(row[j], before[j - 2] + 1);
-			least_here = least(least_here, row[j]);
+				row[j] = min_size(row[j], before[j - 2] + 1);
+			least_here = min_size(least_here, row[j]);
 		}
 		if (least_here > most && least_before > most)
 			return most + 1;
@@ -86,7 +86,7 @@ char *nearest_url(const char *word)
 	size_t n = strcspn(word, ":/"), marks = strspn(word + n, ":/");
 	char *scheme = mem_strndup(word, n);
 	const char *near = nearest_name(scheme, schemes, ARRAY_LEN(schemes));
-	/* With one mark, "httpd:80" is a host and its port. */
+	/* With a single ':' or '/', "httpd:80" is a host and its port. */
 	bool is_typo =
 		near && !url_is_http(word) && marks >= (strcasecmp(near, scheme) == 0 ? 1 : 2);
 

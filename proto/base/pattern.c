@@ -20,13 +20,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MATCH_LIMIT    1000000 /* steps from one position */
-#define HEAP_LIMIT_KIB 4096
-#define NESTING_MAX    50
-#define LOOK_AFTER     4096  /* characters that were read since the clock was read last */
-#define CALLOUT_COST   16    /* of one callout, in characters */
-#define SHOWN_MAX      24    /* bytes of the pattern that are shown before a mistake */
-#define DFA_WORKSPACE  20000 /* integers for match_forward() */
+#define MATCH_LIMIT          1000000 /* steps from one position */
+#define HEAP_LIMIT_KIB       4096
+#define NESTING_MAX          50
+#define CLOCK_CHECK_INTERVAL 4096  /* characters of work between two readings of the clock */
+#define CALLOUT_COST         16    /* of one callout, in characters */
+#define SHOWN_MAX            24    /* bytes of the pattern that are shown before a mistake */
+#define DFA_WORKSPACE        20000 /* integers for match_forward() */
 
 struct pattern {
 	char *text;
@@ -39,7 +39,7 @@ struct pattern {
 /* ---- compiling */
 
 /* Converts the position AT from bytes to characters. */
-static size_t characters(const char *text, size_t at)
+static size_t count_characters(const char *text, size_t at)
 {
 	size_t n = 0;
 
@@ -63,8 +63,8 @@ static void explain(const char *text, int error, size_t at, char why[PATTERN_WHY
 		snprintf(why, PATTERN_WHY_SIZE, "%s at its beginning", (char *)words);
 	else
 		snprintf(why, PATTERN_WHY_SIZE, "%s at character %zu, after '%s%.*s'",
-			(char *)words, characters(text, at), from > 0 ? "…" : "", (int)(at - from),
-			text + from);
+			(char *)words, count_characters(text, at), from > 0 ? "…" : "",
+			(int)(at - from), text + from);
 	utf8_trim(why);
 }
 
@@ -156,12 +156,12 @@ struct watch {
 	int64_t spent_max_us; /* limit for clock_spent_us() */
 	/* The processor time cannot be used up before this instant of the clock, which is cheaper
 	 * to read. */
-	int64_t look_again_at_us;
+	int64_t next_check_at_us;
 	size_t at, work; /* position in the subject, and the work since the clock was read last */
 };
 
-/* Ends the search when its processor time is used up. The clock alone does not tell that: on a busy
- * machine it runs on while other programs have the processor. */
+/* Ends the search when its CPU time is used up. Elapsed time alone does not show that: on a busy
+ * machine it includes the time of other programs. */
 static int on_callout(pcre2_callout_block *block, void *arg)
 {
 	struct watch *w = arg;
@@ -169,17 +169,17 @@ static int on_callout(pcre2_callout_block *block, void *arg)
 
 	w->work += CALLOUT_COST + (at > w->at ? at - w->at : w->at - at);
 	w->at = at;
-	if (w->work < LOOK_AFTER)
+	if (w->work < CLOCK_CHECK_INTERVAL)
 		return 0;
 	w->work = 0;
-	if (clock_now_us() < w->look_again_at_us)
+	if (clock_now_us() < w->next_check_at_us)
 		return 0;
 	int64_t left_us = w->spent_max_us - clock_spent_us();
-	w->look_again_at_us = clock_now_us() + left_us;
+	w->next_check_at_us = clock_now_us() + left_us;
 	return left_us <= 0 ? PCRE2_ERROR_MATCHLIMIT : 0;
 }
 
-static void tell_spans(pcre2_match_data *data, size_t pairs, struct pattern_span *spans, size_t n)
+static void copy_spans(pcre2_match_data *data, size_t pairs, struct pattern_span *spans, size_t n)
 {
 	const PCRE2_SIZE *at = pcre2_get_ovector_pointer(data);
 
@@ -190,12 +190,12 @@ static void tell_spans(pcre2_match_data *data, size_t pairs, struct pattern_span
 	}
 }
 
-static bool says_no_utf8(int rc)
+static bool is_utf8_error(int rc)
 {
 	return rc <= PCRE2_ERROR_UTF8_ERR1 && rc >= PCRE2_ERROR_UTF8_ERR21;
 }
 
-static bool met_a_limit(int rc)
+static bool is_limit_error(int rc)
 {
 	return rc == PCRE2_ERROR_MATCHLIMIT || rc == PCRE2_ERROR_HEAPLIMIT;
 }
@@ -227,7 +227,7 @@ static int match(struct pattern *p, const void *data, size_t n, pcre2_match_data
 	const pcre2_code *code = p->code;
 	int rc = pcre2_match(code, subject, n, 0, 0, found, p->context);
 
-	if (says_no_utf8(rc)) {
+	if (is_utf8_error(rc)) {
 		if (p->other_code == NULL)
 			p->other_code = compile(p->text, options_of(p->text, false), why);
 		if (p->other_code == NULL)
@@ -236,10 +236,10 @@ static int match(struct pattern *p, const void *data, size_t n, pcre2_match_data
 		code = p->other_code;
 		rc = pcre2_match(code, subject, n, 0, 0, found, p->context);
 	}
-	if (!met_a_limit(rc) || forward_until_us == 0)
+	if (!is_limit_error(rc) || forward_until_us == 0)
 		return rc;
 	w->spent_max_us = forward_until_us;
-	w->look_again_at_us = 0;
+	w->next_check_at_us = 0;
 	return match_forward(p, code, subject, n, found);
 }
 
@@ -252,17 +252,17 @@ enum pattern_found pattern_find(struct pattern *p, const void *data, size_t n, i
 	 * machine, too. */
 	int64_t first_us = whole ? *left_us / 2 : *left_us;
 	struct watch w = {
-		.spent_max_us = began_us + first_us, .look_again_at_us = clock_now_us() + first_us};
+		.spent_max_us = began_us + first_us, .next_check_at_us = clock_now_us() + first_us};
 
-	/* Not kept for the next search, because it holds all memory that its last match needed. */
+	/* The match data is not kept for the next search, because it holds all memory that its last match needed. */
 	pcre2_match_data *found = pcre2_match_data_create_from_pattern(p->code, NULL);
 	ensure(found != NULL);
-	tell_spans(found, 0, spans, n_spans);
+	copy_spans(found, 0, spans, n_spans);
 	pcre2_set_callout(p->context, on_callout, &w);
 	int rc = *left_us <= 0 ? PCRE2_ERROR_MATCHLIMIT
 			       : match(p, data, n, found, &w, whole ? began_us + *left_us : 0);
 	if (rc > 0)
-		tell_spans(found, (size_t)rc, spans, n_spans);
+		copy_spans(found, (size_t)rc, spans, n_spans);
 	pcre2_match_data_free(found);
 	*left_us -= clock_spent_us() - began_us;
 	if (rc == PCRE2_ERROR_NOMATCH)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Regular expressions (PCRE2) with limits. A pattern, or an answer made for it, could otherwise
+ * Regular expressions (PCRE2) with limits. A pattern, or a response crafted for it, could otherwise
  * need any amount of time and memory. Each search has a limit of steps, of memory and, whatever the
  * pattern is, of time. No other file uses PCRE2.
  *
@@ -19,7 +19,7 @@
 
 #define PATTERN_WHY_SIZE  200
 #define PATTERN_BUDGET_US 100000 /* processor time for all searches of one check */
-/* How a result ends the sentence about PATTERN_GAVE_UP. */
+/* The end of the message in a result after PATTERN_GAVE_UP. */
 #define PATTERN_WITHIN_LIMITS "within the limits of regular expressions (100 ms, 4 MiB)"
 
 struct pattern;
@@ -34,11 +34,11 @@ struct pattern_span {
 enum pattern_found {
 	PATTERN_ABSENT,
 	PATTERN_FOUND,
-	PATTERN_GAVE_UP /* a limit was reached, so the answer is not known */
+	PATTERN_GAVE_UP /* a limit was reached, so the result is unknown */
 };
 
 /* Returns NULL when TEXT is no regular expression. WHY then says what is wrong and where, as a part
- * of a sentence: "missing closing parenthesis at character 7, behind 'a(b|c'". */
+ * of a sentence: "missing closing parenthesis at character 7, after 'a(b|c'". */
 struct pattern *pattern_new(const char *text, char why[PATTERN_WHY_SIZE]);
 void pattern_free(struct pattern *p);
 /* The number of groups, without group 0, the whole match. */

@@ -7,8 +7,9 @@
 
 #include <stddef.h>
 
-/* Reads the text of the file PATH, or of the credential with its name (credential_file.h), without the end of its line, into OUT, which
- * has SIZE bytes. -1 and a sentence in WHY: it cannot be read, or others can read it, too. The caller wipes OUT. */
+/* Reads the file PATH, or the credential with its name (credential_file.h), into OUT, which has
+ * SIZE bytes, and removes the final newline. Returns -1 with a message in WHY if the file cannot
+ * be read, or other users can read it. The caller wipes OUT. */
 MUST_CHECK int secret_load(const char *path, char *out, size_t size, char *why, size_t why_size);
 
 #endif

@@ -14,18 +14,18 @@
 #define STATUS_MS 5000
 #define FIRST_MS  1000 /* the first status comes soon, because much happens in the first second */
 
-static void say(struct service *s, const char *what)
+static void notify_service_manager(struct service *s, const char *what)
 {
 	char text[SERVICE_STATUS_SIZE] = "";
 
 	s->status(s->arg, text);
 	for (char *c = text; *c; c++) /* a line break would begin another assignment */
 		*c = (unsigned char)*c < ' ' ? ' ' : *c;
-	if (strcmp(text, s->said) == 0) {
+	if (strcmp(text, s->last_status) == 0) {
 		sd_notify(0, what);
 		return;
 	}
-	memcpy(s->said, text, sizeof(text));
+	memcpy(s->last_status, text, sizeof(text));
 	sd_notifyf(0, "%s\nSTATUS=%s", what, text);
 }
 
@@ -33,7 +33,7 @@ static void tick_cb(void *arg)
 {
 	struct service *s = arg;
 
-	say(s, "WATCHDOG=1"); /* has no effect if there is no watchdog */
+	notify_service_manager(s, "WATCHDOG=1"); /* has no effect if there is no watchdog */
 	tick_set(&s->tick, s->period_ms);
 }
 
@@ -46,9 +46,9 @@ void service_start(struct service *s, struct loop *loop, service_status_fn statu
 	if (!getenv("NOTIFY_SOCKET"))
 		return;
 	if (sd_watchdog_enabled(0, &watchdog_us) > 0 && watchdog_us / 3000 < STATUS_MS)
-		/* The limit is reached only when two messages are late. */
+		/* With a third of the timeout, the watchdog fires only if two messages are late. */
 		s->period_ms = (int64_t)(watchdog_us / 3000);
-	say(s, "READY=1");
+	notify_service_manager(s, "READY=1");
 	timer_set(&s->tick, s->period_ms < FIRST_MS ? s->period_ms : FIRST_MS);
 }
 
@@ -70,6 +70,6 @@ void service_reloading(void)
 
 void service_reloaded(struct service *s)
 {
-	s->said[0] = '\0';
-	say(s, "READY=1");
+	s->last_status[0] = '\0';
+	notify_service_manager(s, "READY=1");
 }

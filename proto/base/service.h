@@ -20,13 +20,13 @@ struct service {
 	int64_t period_ms;
 	service_status_fn status;
 	void *arg;
-	char said[SERVICE_STATUS_SIZE];
+	char last_status[SERVICE_STATUS_SIZE];
 };
 
 /* Reports that the program is ready, and continues to report from LOOP until service_stop(). */
 void service_start(
 	struct service *s, struct loop *loop, service_status_fn status, void *status_arg);
-/* Reports that the program is about to end. */
+/* Reports that the program is about to exit. */
 void service_stopping(void);
 /* Stops reporting. */
 void service_stop(struct service *s);

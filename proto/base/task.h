@@ -16,7 +16,7 @@
 struct tasks;
 struct translation;
 
-/* Counts time. What runs inside of something that is counted already is not counted twice. */
+/* Accumulates elapsed time. Nested intervals are counted once. */
 struct stopwatch {
 	int64_t total_us, began_us;
 	int running;
@@ -24,13 +24,13 @@ struct stopwatch {
 void stopwatch_begin(struct stopwatch *w); /* NULL: nothing happens */
 void stopwatch_end(struct stopwatch *w);
 
-/* Embedded and zeroed. To be stopped before the memory goes. */
+/* Embedded and zeroed. Stop the task before its memory is freed. */
 struct task {
 	struct tasks *all;
 	bool (*step)(void *arg);
 	void *arg;
-	bool waits;              /* for its next step */
-	struct stopwatch *watch; /* may be set after the start, and then counts its steps */
+	bool waits;              /* the task is queued for its next step */
+	struct stopwatch *watch; /* may be set after the start, and then times the steps */
 	/* May be set after the start, and is then current during its steps (i18n.h). */
 	const struct translation *catalog;
 	struct task *prev, *next;
@@ -41,9 +41,9 @@ struct task {
  * last one may free C. From inside of a step, a task must not be started again if the step returns true.
  */
 void task_start(struct task *c, struct loop *loop, bool (*step)(void *arg), void *arg);
-void task_stop(struct task *c); /* no harm if it is not started */
+void task_stop(struct task *c); /* does nothing if the task is not started */
 
-/* For the loop, which has one of them. */
+/* The queue of tasks. Each event loop has one. */
 struct tasks {
 	struct timer turn;
 	struct task *first;

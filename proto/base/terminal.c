@@ -17,7 +17,7 @@ struct terminal {
 	int fd;
 	char *line; /* the line that has not ended yet, without a NUL */
 	size_t size;
-	int hang; /* of that line; -1: not stated */
+	int hang; /* the hanging indent of that line; -1: not set */
 	struct terminal *next;
 };
 
@@ -26,7 +26,7 @@ static struct terminal *terminals;
 /* ---- the pieces of a line */
 
 /* Returns the size of the character or the colour sequence at TEXT, and adds its width to *COLUMNS. */
-static size_t step(const char *text, int *columns)
+static size_t scan_character(const char *text, int *columns)
 {
 	uint32_t c;
 
@@ -45,7 +45,7 @@ static int width_of(const char *text, size_t size)
 	int columns = 0;
 
 	for (size_t i = 0; i < size;)
-		i += step(text + i, &columns);
+		i += scan_character(text + i, &columns);
 	return columns;
 }
 
@@ -90,7 +90,7 @@ static size_t command_size(const char *text)
 	return size;
 }
 
-/* The size of what must stay together at TEXT, on a terminal of COLUMNS. */
+/* The size of the unbreakable piece at TEXT, on a terminal of COLUMNS. */
 static size_t piece_size(const char *text, int columns)
 {
 	size_t word = strcspn(text, " "), quoted = quoted_size(text);
@@ -105,19 +105,19 @@ static size_t piece_size(const char *text, int columns)
 	 * character, or between members. */
 	for (size_t size = 0; size < word;) {
 		int width = 0;
-		size += step(text + size, &width);
+		size += scan_character(text + size, &width);
 		if (width == 2 || strncmp(text + size - 1, ",\"", 2) == 0)
 			return size;
 	}
 	return word;
 }
 
-/* Where the last column of LINE begins, of those in the first third of the terminal. */
+/* The position of the last table column of LINE that begins in the first third of the terminal. */
 static int last_column(const char *line, int columns)
 {
 	int hang = 0, at = 0;
 
-	for (const char *s = line; *s && at <= columns / 3; s += step(s, &at))
+	for (const char *s = line; *s && at <= columns / 3; s += scan_character(s, &at))
 		if (s - line >= 2 && s[-2] == ' ' && s[-1] == ' ' && *s != ' ')
 			hang = at;
 	return hang;

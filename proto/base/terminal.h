@@ -17,10 +17,10 @@ FILE *terminal_open(FILE *out, FILE *screen);
 void terminal_close(FILE *stream);
 /* The current width for STREAM; 0: its lines have no limit. */
 int terminal_columns(FILE *stream);
-/* The stream below STREAM: for data that must not be wrapped, and for prompts, since STREAM holds a
+/* The underlying stream of STREAM: for data that must not be wrapped, and for prompts, since STREAM holds a
  * line back until it ends. */
 FILE *terminal_raw(FILE *stream);
-/* Lets the current line continue after INDENT blanks. */
+/* Sets the hanging indent of the current line to INDENT columns. */
 void terminal_hang(FILE *stream, int indent);
 /* Shortens "status 503 from URL" in TEXT to "status 503" if SUBJECT has that URL. If SUBJECT is TEXT
  * itself, the part before counts. The stream does this for each line. */

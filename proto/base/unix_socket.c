@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* A socket file that nobody answers on is left over from a crash. Returns -1 when somebody does. */
+/* A socket file without a listener is left over from a crash. Returns -1 if there is a listener. */
 static int remove_stale_socket(const struct sockaddr_un *address)
 {
 	struct stat facts;

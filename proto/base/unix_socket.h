@@ -7,8 +7,9 @@
 
 #include <sys/un.h>
 
-/* Makes the address of PATH, and removes the file if nobody answers on it any more: it is left over from a crash. -1 and errno: the path is
- * too long (ENAMETOOLONG), another program listens there (EADDRINUSE), or the file is no socket (EEXIST). */
+/* Builds the address of PATH, and removes the file if no process listens on it: it is left over
+ * from a crash. Returns -1 with errno if the path is too long (ENAMETOOLONG), another program
+ * listens there (EADDRINUSE), or the file is not a socket (EEXIST). */
 MUST_CHECK int unix_socket_prepare(const char *path, struct sockaddr_un *out);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The one place where a URL, or a bare "host:port", is taken apart (RFC 3986, section 3). Nothing is allocated, decoded
+ * The one place where a URL, or a bare "host:port", is parsed (RFC 3986, section 3). Nothing is allocated, decoded
  * or validated: each byte of the text belongs to one part or delimits one, and the caller decides what it accepts.
  * Relative references are resolved by libcurl (probe/net/url.h).
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Preface and answer: two tables, and a line of JSON around them. A line is at most PREFACE_MAX_BYTES, so that neither
- * depth nor size needs a further judge. Unknown members are skipped, as everywhere on the wire.
+ * The preface and its response: their schemas, and their encoding as one line of JSON. A line is
+ * at most PREFACE_MAX_BYTES, so neither depth nor size needs another limit. Unknown members are
+ * skipped, as everywhere on the wire.
  */
 #include "proto/link/preface.h"
 
@@ -51,13 +52,13 @@ const struct schema preface_facts_schema = {.name = "accepted",
 	.n_fields = ARRAY_LEN(facts_fields),
 	.size_bytes = sizeof(struct preface_facts)};
 
-/* Of a refusal. */
+/* The schema of a response that rejects the preface. */
 const struct schema preface_answer_schema = {.name = "refusal",
 	.fields = refusal_fields,
 	.n_fields = ARRAY_LEN(refusal_fields),
 	.size_bytes = sizeof(struct preface_answer)};
 
-/* Takes BODY (NULL: none) as the members after "type". */
+/* Takes ownership of BODY (may be NULL), whose members follow "type". */
 static int encode_line(const char *type, json_t *body, char *out, size_t room)
 {
 	json_t *whole = json_pack("{s:s}", "type", type);
@@ -89,7 +90,7 @@ int preface_answer_encode(const struct preface_answer *a, char *out, size_t room
 				 schema_encode(&preface_answer_schema, SCHEMA_WIRE, a), out, room);
 }
 
-/* The object on LINE and its *TYPE (borrowed from it); NULL: none. */
+/* Returns the JSON object in LINE, and its *TYPE (borrowed from it); or NULL on an error. */
 static json_t *parse_line(const char *line, size_t n, const char **type, struct problems *problems)
 {
 	json_error_t error;

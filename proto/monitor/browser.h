@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Which hosts the page of a browser check may load from. The probe's address policy applies in addition. */
+/* The hosts that the page of a browser check may load from. The probe's address policy applies in addition. */
 #ifndef QUORATE_PROTO_BROWSER_H
 #define QUORATE_PROTO_BROWSER_H
 

@@ -5,7 +5,7 @@
 #include <openssl/pem.h>
 #include <stdbool.h>
 
-/* OpenSSL would ask the terminal. */
+/* Without this callback, OpenSSL would prompt for the passphrase on the terminal. */
 static int no_passphrase(char *out UNUSED, int room UNUSED, int writing UNUSED, void *arg)
 {
 	*(bool *)arg = true;
@@ -50,7 +50,7 @@ int client_certificate_use(SSL *ssl, const char *pem, const char **why)
 		result = use_key(ssl, key, why);
 	BIO_free(certificates);
 	BIO_free(key);
-	ERR_clear_error(); /* the end of the text is one */
+	ERR_clear_error(); /* reaching the end of PEM leaves an error in the queue */
 	return result;
 }
 

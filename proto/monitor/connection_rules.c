@@ -41,7 +41,7 @@ int fingerprint_check(const void *value, const char **why)
 	return digits == FINGERPRINT_DIGITS ? 0 : -1;
 }
 
-/* ---- several of them */
+/* ---- combinations of fields */
 
 void tls_versions_check(const void *object, const char *path, struct problems *problems)
 {
@@ -96,7 +96,8 @@ bool monitor_uses_tls(const struct monitor *m)
 	return false;
 }
 
-static void check_once(const struct monitor *m, const char *path, struct problems *problems)
+static void check_tls_starts_once(
+	const struct monitor *m, const char *path, struct problems *problems)
 {
 	const struct dialogue_step *steps = m->request->dialogue.item;
 	bool tls = m->request->tls || m->request->starttls >= 0;
@@ -121,8 +122,9 @@ static void check_once(const struct monitor *m, const char *path, struct problem
 	}
 }
 
-/* Reports expectations that this check would never look at. */
-static void check_use(const struct monitor *m, const char *path, struct problems *problems)
+/* Reports options that would have no effect in this check. */
+static void check_unused_tls_options(
+	const struct monitor *m, const char *path, struct problems *problems)
 {
 	const struct {
 		bool given;
@@ -154,15 +156,15 @@ static void check_use(const struct monitor *m, const char *path, struct problems
 
 void connection_check(const struct monitor *m, const char *path, struct problems *problems)
 {
-	check_once(m, path, problems);
-	check_use(m, path, problems);
+	check_tls_starts_once(m, path, problems);
+	check_unused_tls_options(m, path, problems);
 }
 
 /* ---- datagrams */
 
-/* Whether TEXT has a character that nobody types. YAML makes it of "\xff" in double quotes, and would
- * send two other bytes. */
-static bool has_unwritten(const char *text)
+/* Whether TEXT has a C1 control character or U+00FF. YAML turns "\xff" in double quotes into
+ * such a character, which would be sent as two other bytes. */
+static bool has_misquoted_byte(const char *text)
 {
 	uint32_t c;
 
@@ -182,7 +184,7 @@ void datagram_check(const struct monitor *m, const char *path, struct problems *
 			"'%.2s' is not an escape sequence; accepted: \\xHH for a byte, \\r, \\n, "
 			"\\t, \\0, and \\\\ for a backslash",
 			unknown);
-	else if (send != NULL && has_unwritten(send))
+	else if (send != NULL && has_misquoted_byte(send))
 		problems_add_at(problems, path, "request.send",
 			"has a character such as U+00FF; a byte is written in single quotes: "
 			"'\\xff'");

@@ -17,7 +17,7 @@
 bool credentials_may_go(
 	const char *target, const struct strings *hosts, const char *url, bool downgraded);
 
-/* The rule of request.credential_hosts, a struct strings. */
+/* Validates request.credential_hosts, a struct strings. */
 int credential_hosts_check(const void *value, const char **why);
 
 #endif

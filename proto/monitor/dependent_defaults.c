@@ -45,7 +45,7 @@ static int method_of(const json_t *request)
 	return -1;
 }
 
-/* Whether one of its requests changes something at the target; monitor_changes_target() says the same of a decoded monitor. */
+/* Whether a request of MONITOR changes something at the target. monitor_changes_target() is the equivalent for a decoded monitor. */
 static bool changes_target(const json_t *monitor)
 {
 	static const char *const sent[] = {"body", "form", "json", "click"};
@@ -79,7 +79,7 @@ bool monitor_asks_for_tls(const json_t *request)
 	       dialogue_starts_tls(json_object_get(request, "dialogue"));
 }
 
-/* For a monitor as a person wrote it; monitor_uses_tls() says the same of a decoded one. */
+/* Whether MONITOR, as the user wrote it, uses TLS. monitor_uses_tls() is the equivalent for a decoded monitor. */
 static bool watches_certificates(const json_t *monitor)
 {
 	switch (check_traits(kind_of(monitor))->tls) {
@@ -141,7 +141,7 @@ static void fill_in_unusual(json_t *monitor)
 }
 
 /* wss:// and https:// are the same connection, so the second one is stored. */
-static void settle_scheme(json_t *monitor)
+static void normalize_websocket_scheme(json_t *monitor)
 {
 	const char *target = member_text_or_empty(monitor, "target");
 
@@ -162,7 +162,7 @@ void monitor_add_defaults(json_t *monitor)
 	if (kind == CHECK_BROWSER)
 		fill_in_browser(monitor);
 	if (kind == CHECK_WEBSOCKET)
-		settle_scheme(monitor);
+		normalize_websocket_scheme(monitor);
 	if (kind == CHECK_DNS && (inner = monitor_own_object(monitor, "request")) != NULL)
 		dns_settle_server(inner);
 	if (!monitor_is_given(monitor, "timeout") &&

@@ -57,7 +57,7 @@ static bool is_record(int record, const char *text)
 	bool is = dns_record_read((enum dns_record)record, text, &data);
 
 	buf_clear(&data);
-	return is || record == RECORD_TXT; /* a text is also compared as it stands */
+	return is || record == RECORD_TXT; /* a TXT value is also compared literally */
 }
 
 static void check_answer(
@@ -163,7 +163,8 @@ void dns_check_input(const struct monitor *m, const char *path, struct problems 
 	const char *slash = strchr(m->target, '/'), *arpa = strcasestr(m->target, ".arpa");
 
 	check_answers(m, true, path, problems);
-	if (slash != NULL && arpa == NULL && strstr(slash, "._") == NULL) /* DNS-SD has any names */
+	if (slash != NULL && arpa == NULL &&
+		strstr(slash, "._") == NULL) /* DNS-SD names may contain any character */
 		problems_add_at(problems, path, "target",
 			"'%.80s' has a path; accepted: a name to look up", m->target);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* What files.c (complaints and checks) and files_read.c (documents and their monitors) share. Not for
- * others. */
+/* Private to files.c (errors and validation), files_read.c (documents and their monitors) and
+ * files_objects.c. */
 #ifndef QUORATE_PROTO_FILES_INTERNAL_H
 #define QUORATE_PROTO_FILES_INTERNAL_H
 
@@ -8,12 +8,11 @@
 #include "proto/monitor/files.h"
 
 struct complaint {
-	size_t file; /* its order */
+	size_t file; /* the index of the file, for sorting */
 	char *name;
 	int line, column;
 	char *path, *message;
-	char *about; /* the first monitor that a wrong default was seen in; NULL: it stands in the
-			monitor itself */
+	char *about; /* the first monitor that uses an invalid default; NULL: the error is in the monitor itself */
 };
 
 /* Where a monitor was written. */
@@ -43,13 +42,13 @@ struct files {
 /* The name of the short form ("http") that MONITOR is written in; NULL: in none. */
 const char *files_short_form(const json_t *monitor);
 /* ---- files_objects.c */
-/* Takes the objects in ROOT, the document FILE. */
-void files_take_objects(struct files *f, size_t file, const json_t *root);
+/* Collects the objects in ROOT, which is the document with the index FILE. */
+void files_collect_objects(struct files *f, size_t file, const json_t *root);
 /* As files_complain(). Returns false if PATH is not in one of the objects. */
 bool files_complain_object(struct files *f, const char *path, const char *message);
 
-/* A complaint about the file NAME, the FILE-th, or about PATH in the document FILE. They return NULL
- * when the same was said already. */
+/* Add an error about the file NAME with the index FILE, or about PATH in the document FILE. Both
+ * return NULL for a duplicate error. */
 struct complaint *files_complain_of(struct files *f, size_t file, const char *name, int line,
 	int column, const char *path, const char *message);
 struct complaint *files_complain_at(

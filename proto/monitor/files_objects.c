@@ -42,7 +42,7 @@ static void append(json_t *lists, const char *name, json_t *take)
 	json_array_append_new(json_object_get(lists, name), take);
 }
 
-void files_take_objects(struct files *f, size_t file, const json_t *root)
+void files_collect_objects(struct files *f, size_t file, const json_t *root)
 {
 	json_t *organization = json_object_get(root, "organization"), *written;
 	size_t i;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads folders, files and their documents, and finds the monitors in them: what people write, and what
+ * Reads directories, files and their documents, and finds the monitors in them: what people write, and what
  * `quorate monitor show` and `quorate monitor list` print as JSON.
  */
 #include "proto/monitor/files_internal.h"
@@ -30,8 +30,9 @@ static const struct field *find_field(const struct schema *schema, const char *n
 }
 
 /*
- * OWN over DEFAULTS, objects deeply. Defaults that this kind of check does not have are left out (a
- * default for certificates does not spoil a ping); a null takes a default away. A new reference.
+ * Merges OWN over DEFAULTS recursively, and returns a new reference. Defaults that this check
+ * type does not have are omitted, so a default for certificates does not invalidate a ping. A
+ * null removes a default.
  */
 static json_t *merge(
 	const json_t *defaults, const json_t *own, const struct schema *schema, int kind)
@@ -64,7 +65,7 @@ static int kind_of(const json_t *defaults, const json_t *monitor)
 	return check_kind_find(type);
 }
 
-/* Takes the defaults about TLS away from COMPLETE, which has none: such options are for other monitors of the file. */
+/* Removes the TLS defaults from COMPLETE, which does not use TLS. They are meant for other monitors of the file. */
 static void drop_tls(json_t *complete, const json_t *own)
 {
 	static const char *const about_tls[][2] = {{"request", "server_name"}, {"request", "alpn"},
@@ -104,10 +105,11 @@ static bool sees_no_certificate(const json_t *complete, int kind)
 }
 
 /*
- * A monitor compares one value, so its own replaces the default one. Without any, the defaults for its alerts are for other
- * monitors. Invalid ones stay, so that they are reported.
+ * A monitor compares one value, so its own expect.same replaces the default. If it compares
+ * none, the defaults of alert.changed and alert.differs_after are removed. Invalid ones stay, so
+ * that they are reported.
  */
-static void settle_same(json_t *complete, const json_t *own, int kind)
+static void resolve_same_defaults(json_t *complete, const json_t *own, int kind)
 {
 	json_t *same = json_object_get(json_object_get(own, "expect"), "same");
 	json_t *expect = json_object_get(complete, "expect"),
@@ -142,7 +144,7 @@ json_t *files_complete(const json_t *defaults, const json_t *monitor)
 
 	if (files_short_form(monitor) && !json_object_get(monitor, "type"))
 		json_object_del(complete, "type");
-	/* A general interval is not meant for questions to registries. */
+	/* A default interval is not meant for queries to registries. */
 	if (kind == CHECK_REGISTRATION && !json_object_get(monitor, "interval"))
 		json_object_del(complete, "interval");
 	/* Nor are general times and headers meant for a browser, unless the defaults are those of browsers. */
@@ -158,11 +160,11 @@ json_t *files_complete(const json_t *defaults, const json_t *monitor)
 		!monitor_asks_for_tls(json_object_get(complete, "request")))
 		drop_tls(complete, monitor);
 	if (defaults)
-		settle_same(complete, monitor, kind);
+		resolve_same_defaults(complete, monitor, kind);
 	return complete;
 }
 
-/* BASE: where the monitor stands in the document FILE. */
+/* BASE is the path of the monitor in the document FILE. */
 static void add_monitor(
 	struct files *f, size_t file, const char *base, const json_t *defaults, json_t *monitor)
 {
@@ -197,7 +199,7 @@ static void add_list(
 
 #define TOP_NAMES_MAX 32
 
-static void refuse_top_name(struct files *f, size_t file, const char *name)
+static void reject_top_level_key(struct files *f, size_t file, const char *name)
 {
 	const char *names[TOP_NAMES_MAX] = {"organization", "defaults", "monitors"}, *near;
 	char *message = mem_strdup("unknown option; accepted: organization, defaults, monitors");
@@ -248,14 +250,14 @@ static void check_top(struct files *f, size_t file, const json_t *root)
 		else if (files_find_list(name))
 			check_type(f, file, name, value, JSON_ARRAY, "accepted: a list");
 		else
-			refuse_top_name(f, file, name);
+			reject_top_level_key(f, file, name);
 	}
 	f->lists_monitors |= json_is_array(monitors);
 	if (!has_others && (!monitors || json_is_null(monitors)))
 		files_complain_at(f, file, "", "'monitors' is missing: a list of monitors");
 }
 
-static void take_organization(struct files *f, const json_t *root)
+static void record_organization(struct files *f, const json_t *root)
 {
 	const char *organization = value_text(root, "organization", NULL);
 
@@ -292,8 +294,8 @@ static void add_document(void *arg, struct yaml_doc *doc)
 		add_monitor(f, file, "", NULL, root);
 	} else {
 		check_top(f, file, root);
-		take_organization(f, root);
-		files_take_objects(f, file, root);
+		record_organization(f, root);
+		files_collect_objects(f, file, root);
 		add_list(f, file, "monitors", json_object_get(root, "defaults"),
 			json_object_get(root, "monitors"));
 	}
@@ -314,10 +316,10 @@ static void add_file(struct files *f, const char *path)
 			error.column, "", error.message);
 }
 
-/* ---- folders */
+/* ---- directories */
 
 /* Hidden files are not the user's: editors and other systems leave them behind. */
-static int is_of_monitors(const struct dirent *entry)
+static int is_monitor_file(const struct dirent *entry)
 {
 	static const char *const ends[] = {".yml", ".yaml", ".json"};
 	const char *dot = strrchr(entry->d_name, '.');
@@ -328,12 +330,12 @@ static int is_of_monitors(const struct dirent *entry)
 	return 0;
 }
 
-static void add_folder(struct files *f, const char *folder)
+static void add_directory(struct files *f, const char *folder)
 {
 	size_t length = strlen(folder);
 	const char *slash = folder[length - 1] == '/' ? "" : "/";
 	struct dirent **entry = NULL;
-	int n = scandir(folder, &entry, is_of_monitors, versionsort);
+	int n = scandir(folder, &entry, is_monitor_file, versionsort);
 
 	if (n == -1)
 		files_complain_of(f, f->n, folder, 0, 0, "", strerrordesc_np(errno));
@@ -354,7 +356,7 @@ void files_add(struct files *f, const char *path)
 	struct stat st;
 
 	if (strcmp(path, "-") != 0 && stat(path, &st) == 0 && S_ISDIR(st.st_mode))
-		add_folder(f, path);
+		add_directory(f, path);
 	else
 		add_file(f, path);
 }

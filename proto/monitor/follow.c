@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * "follow: true" means what a browser does: HOPS_MAX redirects, with cookies. It exists only in the form for people. Stored
+ * "follow: true" means what a browser does: HOPS_MAX redirects, with cookies. It exists only in the input form. Stored
  * monitors and messages have the number and request.cookies, which every released version reads, and in them a step without
  * a number follows five. So probes of all versions agree, and a stored monitor keeps its meaning in both directions.
  */
@@ -16,7 +16,7 @@ static const json_t *option_of(const json_t *monitor, const char *part, const ch
 }
 
 /* Probes of 0.3.0 and older send such a header and the site's cookies as two lines, which many servers reject. */
-static bool states_cookies(const json_t *monitor)
+static bool has_cookie_header(const json_t *monitor)
 {
 	const char *name;
 	json_t *value;
@@ -39,7 +39,7 @@ bool follow_keeps_cookies(const json_t *monitor)
 {
 	if (monitor_is_given(json_object_get(monitor, "request"), "cookies"))
 		return json_is_true(option_of(monitor, "request", "cookies"));
-	return json_is_true(option_of(monitor, "expect", "follow")) && !states_cookies(monitor);
+	return json_is_true(option_of(monitor, "expect", "follow")) && !has_cookie_header(monitor);
 }
 
 bool follow_would_make_valid(const json_t *monitor)
@@ -98,9 +98,9 @@ void follow_abridge(json_t *monitor, const struct monitor *m)
 {
 	const struct journey_step *steps = m->steps.item;
 
-	/* Otherwise the cookies would stay behind, and be refused, when somebody turns `follow` off again. */
+	/* Otherwise request.cookies would remain, and be rejected, when a user turns `follow` off again. */
 	if (m->type == CHECK_HTTP && m->expect->follow == HOPS_MAX && m->request->cookies &&
-		!states_cookies(monitor)) {
+		!has_cookie_header(monitor)) {
 		json_object_set_new(json_object_get(monitor, "expect"), "follow", json_true());
 		remove_option(monitor, "request", "cookies");
 	}

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LABELS_MAX_BYTES 1024 /* far more than the DNS takes; the decoder judges the result */
+#define LABELS_MAX_BYTES 1024 /* far more than DNS allows; the decoder validates the result */
 
 bool host_name_is_international(const char *host, size_t n)
 {
@@ -20,7 +20,7 @@ bool host_name_is_international(const char *host, size_t n)
 	return false;
 }
 
-/* Names that IDNA 2008 does not have, such as those with emoji, get the conversion of IDNA 2003. */
+/* Names that are invalid in IDNA 2008, such as those with emoji, are converted by IDNA 2003. */
 static bool convert(const char *label, char **out)
 {
 	return idn2_to_ascii_8z(label, out, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL) == IDN2_OK ||

@@ -29,7 +29,7 @@ int saved_name_check(const void *value, const char **why)
 	return journey_is_date(name) ? -1 : 0;
 }
 
-/* URL with "x" for each place. The caller frees it. */
+/* Returns URL with "x" for each placeholder. The caller frees it. */
 static char *without_slots(const char *url)
 {
 	char *out = mem_strdup(url);
@@ -91,7 +91,8 @@ static bool given(const struct credential *c)
 	return c->value != NULL || c->secret != NULL;
 }
 
-static void check_sent(const struct journey_step *s, const char *path, struct problems *problems)
+static void check_step_body(
+	const struct journey_step *s, const char *path, struct problems *problems)
 {
 	const char *name = s->json != NULL   ? "json"
 			   : s->form.n > 0   ? "form"
@@ -124,7 +125,7 @@ void journey_step_check(const void *object, const char *path, struct problems *p
 	const struct journey_step *s = object;
 	const struct saved_value *saved = s->save.item;
 
-	check_sent(s, path, problems);
+	check_step_body(s, path, problems);
 	if (s->method == METHOD_HEAD && reads_body(s))
 		problems_add_at(problems, path, "method",
 			"the response to a HEAD request has no body; use method GET");
@@ -136,7 +137,7 @@ void journey_step_check(const void *object, const char *path, struct problems *p
 					saved[i].name);
 }
 
-/* ---- all steps: what they use must have been saved before */
+/* ---- all steps: a value must be saved before it is used */
 
 struct known {
 	const char *name[JOURNEY_VALUES_MAX];
@@ -194,7 +195,7 @@ static void check_uses(const struct use *use, const struct journey_step *s)
 		check_text(use, "body", s->body.value);
 }
 
-static void learn(struct known *known, const struct journey_step *s, const char *path,
+static void add_saved_names(struct known *known, const struct journey_step *s, const char *path,
 	struct problems *problems)
 {
 	const struct saved_value *saved = s->save.item;
@@ -241,7 +242,7 @@ void journey_check(const struct monitor *m, const char *path, struct problems *p
 			problems_add_at(problems, at, "url",
 				"has a #fragment, which is never sent to a server");
 		check_uses(&use, &steps[i]);
-		learn(&known, &steps[i], at, problems);
+		add_saved_names(&known, &steps[i], at, problems);
 		journey_check_name(m, i, at, problems);
 	}
 }

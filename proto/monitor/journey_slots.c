@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Where {{NAME}} may stand in a journey, besides the URL and the values that a step sends (journey_rules.c has those).
+ * Where {{NAME}} may appear in a journey, besides the URL and the values that a step sends (journey_rules.c has those).
  *
- * In these fields, a name that no step saves is plain text: an expectation may look for a template that was not rendered.
+ * In these fields, a name that no step saves is plain text: an expectation may search for a template that was not rendered.
  * Release 0.1 took all names there as text, so stored monitors are not held to the rules of this file.
  */
 #include "proto/monitor/journey.h"
@@ -179,7 +179,7 @@ void journey_mark_fills(struct monitor *m)
 
 /* ---- errors and warnings */
 
-static void refuse_early(
+static void reject_use_before_save(
 	void *arg, const char *field, char **text, enum journey_syntax syntax UNUSED)
 {
 	struct search *s = arg;
@@ -191,7 +191,7 @@ static void refuse_early(
 				"no step before this one saves '%s'", slot.name);
 }
 
-static void refuse_saved(struct search *s, const char *field, const char *text)
+static void reject_saved_value(struct search *s, const char *field, const char *text)
 {
 	for (struct slot slot; text != NULL && slot_next(text, &slot); text = slot.to)
 		if (is_saved(s, slot.name))
@@ -207,15 +207,15 @@ void journey_check_slots(const struct monitor *m, const char *path, struct probl
 
 	if (m->steps.n == 0)
 		return;
-	search_all(&s, path, refuse_early);
-	refuse_saved(&s, "target", m->target);
-	refuse_saved(&s, "request.auth.user", a->user);
-	refuse_saved(&s, "request.auth.password", a->password.value);
-	refuse_saved(&s, "request.auth.token", a->token.value);
-	refuse_saved(&s, "request.auth.token_url", a->token_url);
-	refuse_saved(&s, "request.auth.scope", a->scope);
-	refuse_saved(&s, "request.auth.audience", a->audience);
-	refuse_saved(&s, "request.auth.resource", a->resource);
+	search_all(&s, path, reject_use_before_save);
+	reject_saved_value(&s, "target", m->target);
+	reject_saved_value(&s, "request.auth.user", a->user);
+	reject_saved_value(&s, "request.auth.password", a->password.value);
+	reject_saved_value(&s, "request.auth.token", a->token.value);
+	reject_saved_value(&s, "request.auth.token_url", a->token_url);
+	reject_saved_value(&s, "request.auth.scope", a->scope);
+	reject_saved_value(&s, "request.auth.audience", a->audience);
+	reject_saved_value(&s, "request.auth.resource", a->resource);
 }
 
 static void warn_of_text(

@@ -24,7 +24,7 @@ enum login_service {
 
 /* The service that begins a connection with the N bytes of DATA. */
 enum login_service login_service_of_greeting(const void *data, size_t n);
-/* The service of the tcp or tls monitor M, judged by request.starttls, the greeting that its dialogue expects, or its port. */
+/* The service of the tcp or tls monitor M, inferred from request.starttls, the greeting that its dialogue expects, or its port. */
 enum login_service login_service_of_monitor(const struct monitor *m);
 /* The options of `monitor add` for a check that needs a response from the service at PORT. NULL: it is no such service. */
 const char *login_service_full_check(int port);

@@ -20,7 +20,7 @@ struct search {
 	bool found;
 };
 
-static void look(void *arg, const struct credential_place *at)
+static void match_secret_name(void *arg, const struct credential_place *at)
 {
 	struct search *search = arg;
 
@@ -32,7 +32,7 @@ bool monitor_uses_secret(const struct monitor *m, const char *name)
 {
 	struct search search = {.name = name};
 
-	monitor_each_credential(m, "", look, &search);
+	monitor_each_credential(m, "", match_secret_name, &search);
 	return search.found;
 }
 

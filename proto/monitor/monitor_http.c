@@ -169,12 +169,12 @@ int foreign_hosts_check(const void *value, const char **why)
 
 /* ---- short forms */
 
-/* TEXT as JSON says it ("true", "5", "\"5\""), else as a text. */
+/* Parses TEXT as a JSON scalar ("true", "5", "\"5\""), or else returns it as a string. */
 static json_t *scalar_of(const char *text)
 {
 	json_t *value = json_loads(text, JSON_DECODE_ANY, NULL);
 
-	if (json_is_null(value)) /* which is "not given" to a table: refused, not left out */
+	if (json_is_null(value)) /* the schema would treat null as absent; an array is rejected */
 		return json_array();
 	if (value != NULL && !json_is_object(value) && !json_is_array(value))
 		return value;

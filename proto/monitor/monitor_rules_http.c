@@ -13,7 +13,7 @@
 
 /* ---- numbers */
 
-static void refuse_order(struct problems *problems, const char *path,
+static void reject_threshold_order(struct problems *problems, const char *path,
 	const struct threshold_number *t, const char *must)
 {
 	problems_add_at(problems, path, "warning",
@@ -27,7 +27,7 @@ void thresholds_above_check(const void *object, const char *path, struct problem
 	const struct threshold_number *t = object;
 
 	if (t->warning >= t->critical)
-		refuse_order(problems, path, t, "lower");
+		reject_threshold_order(problems, path, t, "lower");
 }
 
 void thresholds_below_check(const void *object, const char *path, struct problems *problems)
@@ -35,7 +35,7 @@ void thresholds_below_check(const void *object, const char *path, struct problem
 	const struct threshold_number *t = object;
 
 	if (t->warning <= t->critical)
-		refuse_order(problems, path, t, "higher");
+		reject_threshold_order(problems, path, t, "higher");
 }
 
 static bool has_threshold(const struct threshold_number *t)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The rules of a monitor about what its checks mean together: failures over a window, flapping,
- * thresholds that count as down. */
+/* Validates the options that combine the results of several checks, or change their verdict:
+ * failures over a window, flapping, and thresholds that count as down. */
 #include "proto/monitor/monitor_internal.h"
 #include "quorate/duration.h"
 
@@ -39,7 +39,8 @@ int parents_check(const void *value, const char **why)
 	return 0;
 }
 
-static void say(struct problems *problems, const char *path, const char *name, const char *text)
+static void add_problem(
+	struct problems *problems, const char *path, const char *name, const char *text)
 {
 	char at[sizeof(problems->item[0].path)];
 
@@ -55,17 +56,17 @@ void failures_check(const void *object, const char *path, struct problems *probl
 	if (f->window_ms == UNSET && f->warning < 0 && f->critical < 0)
 		return;
 	if (f->window_ms == UNSET)
-		say(problems, path, "window",
+		add_problem(problems, path, "window",
 			"missing: the window in which failed checks are counted, for example 15m");
 	else if (f->warning < 0 && f->critical < 0)
-		say(problems, path, "warning",
+		add_problem(problems, path, "warning",
 			"neither warning nor critical is given: nothing would be evaluated");
 	if (f->warning < 0 || f->critical < 0 || f->warning < f->critical)
 		return;
 	snprintf(text, sizeof(text),
 		"%g%% is not less severe than critical (%g%%): the warning must be less",
 		f->warning, f->critical);
-	say(problems, path, "warning", text);
+	add_problem(problems, path, "warning", text);
 }
 
 static void check_window(const struct monitor *m, const char *path, struct problems *problems)
@@ -82,7 +83,7 @@ static void check_window(const struct monitor *m, const char *path, struct probl
 		"least %s",
 		duration_format(window_ms, window), window_ms / m->interval_ms,
 		duration_format(m->interval_ms, interval), duration_format(least_ms, least));
-	say(problems, path, "expect.failures.window", text);
+	add_problem(problems, path, "expect.failures.window", text);
 }
 
 /* ---- thresholds that count as down */
@@ -112,7 +113,7 @@ static void check_counts(const struct monitor *m, const char *path, struct probl
 
 	for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++)
 		if (all[i].counts_as == COUNTS_AS_DOWN && !all[i].has_critical)
-			say(problems, path, all[i].name,
+			add_problem(problems, path, all[i].name,
 				"'down' needs a critical threshold: nothing would count as down");
 }
 
@@ -126,7 +127,7 @@ static void check_same(const struct threshold_ms *a, const struct threshold_ms *
 	snprintf(text, sizeof(text),
 		"both this and %s decide whether it is slow: their critical must count as the same",
 		other);
-	say(problems, path, name, text);
+	add_problem(problems, path, name, text);
 }
 
 void verdict_check(const struct monitor *m, const char *path, struct problems *problems)

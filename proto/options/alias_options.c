@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Options by the names that they have elsewhere, for each type of check: "-s" is a size to ping, a server to
- * check_dns, and a text to check_http. */
+/* The options of other programs, by check type: "-s" is a size for ping, a server for check_dns,
+ * and a string for check_http. */
 #include "proto/options/aliases_internal.h"
 
 #include "proto/base/dump.h"
@@ -14,21 +14,21 @@
 #include <unistd.h>
 
 struct alias;
-/* Adds what TYPED with VALUE (NULL: it takes none) means. Returns 0, or -1 after aliases_fail(). */
+/* Translates the option of ROW with VALUE (NULL: it has none). Returns 0, or -1 after aliases_fail(). */
 typedef int (*alias_fn)(struct aliases *h, const struct alias *row, const char *value);
 
-/* What stands behind an option. */
-enum behind {
+/* The kind of argument that follows an option. */
+enum argument {
 	ALONE,
 	VALUE,
-	A_NUMBER, /* if it is one */
-	A_TEXT    /* if it is neither an option nor a URL */
+	A_NUMBER, /* optional; only if the next word is a number */
+	A_TEXT    /* optional; only if the next word is neither an option nor a URL */
 };
 
 struct alias {
 	unsigned of; /* OF_PING … */
 	const char *typed;
-	enum behind behind;
+	enum argument argument;
 	alias_fn fn;
 	const char *ours;
 };
@@ -45,9 +45,9 @@ static int add(struct aliases *h, const char *option, const char *value)
 	return 0;
 }
 
-/* ---- what rows do */
+/* ---- translation functions */
 
-static int same(struct aliases *h, const struct alias *row, const char *value)
+static int rename_option(struct aliases *h, const struct alias *row, const char *value)
 {
 	return add(h, row->ours, value);
 }
@@ -70,7 +70,7 @@ static int advise(struct aliases *h, const struct alias *row, const char *value 
 	return aliases_fail(h, "%s: %s", row->typed, row->ours);
 }
 
-/* Numbers without a unit are seconds there. */
+/* In the other programs, a number without a unit means seconds. */
 static int seconds(struct aliases *h, const struct alias *row, const char *value)
 {
 	char *with_unit = mem_printf("%s%s", value, is_decimal(value) ? "s" : "");
@@ -99,8 +99,8 @@ static int header_or_host(struct aliases *h, const struct alias *row, const char
 		value);
 }
 
-/* Another option has the same name and no value: curl's -s makes it silent, that of check_http is a text to look
- * for; ping's -n shows numbers, that of Windows is how many. */
+/* For a letter that another program uses without a value: -s silences curl, but is a search
+ * string for check_http; -n selects numeric output in ping, but is the packet count on Windows. */
 static int if_value(struct aliases *h, const struct alias *row, const char *value)
 {
 	return value != NULL ? add(h, row->ours, value) : 0;
@@ -119,7 +119,7 @@ static int status_or_referer(struct aliases *h, const struct alias *row, const c
 							    : add(h, "--header=Referer: ", value);
 }
 
-/* "--expect 200"; its other words are those of tcp, and wrong here. */
+/* "--expect 200" is a status. Other values belong to the --expect of tcp checks, and are passed on to be rejected. */
 static int expected_status(struct aliases *h, const struct alias *row, const char *value)
 {
 	return add(h, value[0] >= '1' && value[0] <= '9' ? row->ours : row->typed, value);
@@ -141,7 +141,7 @@ static int log_in(struct aliases *h, const struct alias *row, const char *value)
 	return add(h, "--auth-password", value + n + 1);
 }
 
-/* A body goes with POST, unless a method is named. */
+/* A request body implies POST, unless a method is given. */
 static int data(struct aliases *h, const struct alias *row, const char *value)
 {
 	if (!aliases_has(h, "method"))
@@ -258,16 +258,16 @@ static int record(struct aliases *h, const struct alias *row, const char *value)
 // clang-format off
 static const struct alias aliases[] = {
 	/* curl, and check_http */
-	{OF_HTTP, "-L", ALONE, same, "--follow"},
-	{OF_HTTP, "--location", ALONE, same, "--follow"},
-	{OF_HTTP, "--follow-redirects", ALONE, same, "--follow"},
+	{OF_HTTP, "-L", ALONE, rename_option, "--follow"},
+	{OF_HTTP, "--location", ALONE, rename_option, "--follow"},
+	{OF_HTTP, "--follow-redirects", ALONE, rename_option, "--follow"},
 	{OF_REDIRECT, "-L", ALONE, implied, NULL},
-	{OF_WEB | OF_SESSION, "-k", ALONE, same, "--no-verify"},
-	{OF_WEB | OF_SESSION, "--insecure", ALONE, same, "--no-verify"},
-	{OF_WEB, "-I", ALONE, same, "--method=HEAD"},
-	{OF_WEB, "--head", ALONE, same, "--method=HEAD"},
-	{OF_WEB, "-X", VALUE, same, "--method"},
-	{OF_WEB, "--request", VALUE, same, "--method"},
+	{OF_WEB | OF_SESSION, "-k", ALONE, rename_option, "--no-verify"},
+	{OF_WEB | OF_SESSION, "--insecure", ALONE, rename_option, "--no-verify"},
+	{OF_WEB, "-I", ALONE, rename_option, "--method=HEAD"},
+	{OF_WEB, "--head", ALONE, rename_option, "--method=HEAD"},
+	{OF_WEB, "-X", VALUE, rename_option, "--method"},
+	{OF_WEB, "--request", VALUE, rename_option, "--method"},
 	{OF_WEB, "-d", VALUE, data, "--body"},
 	{OF_WEB, "--data", VALUE, data, "--body"},
 	{OF_WEB, "-P", VALUE, data, "--body"},
@@ -280,21 +280,21 @@ static const struct alias aliases[] = {
 	{OF_WEB, "--cookie", VALUE, header, "Cookie"},
 	{OF_WEB, "-u", VALUE, log_in, NULL},
 	{OF_WEB, "--user", VALUE, log_in, NULL},
-	{OF_WEB, "--http1.1", ALONE, same, "--http-version=1.1"},
-	{OF_WEB, "--http2", ALONE, same, "--http-version=2"},
-	{OF_HTTP, "--compressed", ALONE, same, "--compression"},
+	{OF_WEB, "--http1.1", ALONE, rename_option, "--http-version=1.1"},
+	{OF_WEB, "--http2", ALONE, rename_option, "--http-version=2"},
+	{OF_HTTP, "--compressed", ALONE, rename_option, "--compression"},
 	{OF_WEB, "--resolve", VALUE, resolve, "--connect-to"},
 	{OF_WEB, "-x", VALUE, advise, "a proxy is named in the probe's configuration (proxies), and chosen by --proxy NAME"},
 	{OF_WEB, "-s", A_TEXT, if_value, "--body-contains"},
-	{OF_HTTP, "--contains", VALUE, same, "--body-contains"},
-	{OF_HTTP, "--string", VALUE, same, "--body-contains"},
-	{OF_HTTP, "--not-contains", VALUE, same, "--body-not-contains"},
-	{OF_HTTP, "-r", VALUE, same, "--body-regex"},
-	{OF_HTTP, "--regex", VALUE, same, "--body-regex"},
+	{OF_HTTP, "--contains", VALUE, rename_option, "--body-contains"},
+	{OF_HTTP, "--string", VALUE, rename_option, "--body-contains"},
+	{OF_HTTP, "--not-contains", VALUE, rename_option, "--body-not-contains"},
+	{OF_HTTP, "-r", VALUE, rename_option, "--body-regex"},
+	{OF_HTTP, "--regex", VALUE, rename_option, "--body-regex"},
 	{OF_HTTP, "-e", VALUE, status_or_referer, "--status"},
 	{OF_HTTP, "--expect", VALUE, expected_status, "--status"},
-	{OF_HTTP, "--status-code", VALUE, same, "--status"},
-	{OF_HTTP, "--expect-status", VALUE, same, "--status"},
+	{OF_HTTP, "--status-code", VALUE, rename_option, "--status"},
+	{OF_HTTP, "--expect-status", VALUE, rename_option, "--status"},
 	{OF_WEB | OF_SESSION, "-C", VALUE, days, NULL},
 	{OF_WEB, "-S", ALONE, implied, NULL},
 	{OF_WEB, "-i", ALONE, ignore, NULL},
@@ -302,15 +302,15 @@ static const struct alias aliases[] = {
 	{OF_TCP, "-s", VALUE, dialogue, "send"},
 	{OF_TCP, "--send", VALUE, dialogue, "send"},
 	{OF_TCP, "-e", VALUE, dialogue, "expect"},
-	{OF_TCP, "-S", ALONE, same, "--tls"},
-	{OF_TCP, "--ssl", ALONE, same, "--tls"},
+	{OF_TCP, "-S", ALONE, rename_option, "--tls"},
+	{OF_TCP, "--ssl", ALONE, rename_option, "--tls"},
 	{OF_TCP, "-z", ALONE, implied, NULL},
 	{OF_SESSION, "-D", VALUE, days, NULL},
 	{OF_SESSION, "-connect", VALUE, target, NULL},
-	{OF_SESSION, "-servername", VALUE, same, "--server-name"},
-	{OF_SESSION, "--sni", VALUE, same, "--server-name"},
-	{OF_SESSION, "-starttls", VALUE, same, "--starttls"},
-	{OF_SESSION, "-alpn", VALUE, same, "--alpn"},
+	{OF_SESSION, "-servername", VALUE, rename_option, "--server-name"},
+	{OF_SESSION, "--sni", VALUE, rename_option, "--server-name"},
+	{OF_SESSION, "-starttls", VALUE, rename_option, "--starttls"},
+	{OF_SESSION, "-alpn", VALUE, rename_option, "--alpn"},
 	{OF_SESSION, "-showcerts", ALONE, ignore, NULL},
 	/* dig, nslookup, check_dns */
 	{OF_DNS, "-t", VALUE, record, "--record"},
@@ -320,28 +320,28 @@ static const struct alias aliases[] = {
 	{OF_DNS, "-query", VALUE, record, "--record"},
 	{OF_DNS, "-q", VALUE, record, "--record"},
 	{OF_DNS, "-x", VALUE, target, NULL},
-	{OF_DNS, "-s", VALUE, same, "--server"},
-	{OF_DNS, "--resolver", VALUE, same, "--server"},
-	{OF_DNS, "--nameserver", VALUE, same, "--server"},
-	{OF_DNS, "-a", VALUE, same, "--answers-all"},
-	{OF_DNS, "--expect", VALUE, same, "--answers-all"},
-	{OF_DNS, "--answer", VALUE, same, "--answers-all"},
-	{OF_DNS, "-A", ALONE, same, "--authoritative"},
-	{OF_DNS, "--tcp", ALONE, same, "--transport=tcp"},
+	{OF_DNS, "-s", VALUE, rename_option, "--server"},
+	{OF_DNS, "--resolver", VALUE, rename_option, "--server"},
+	{OF_DNS, "--nameserver", VALUE, rename_option, "--server"},
+	{OF_DNS, "-a", VALUE, rename_option, "--answers-all"},
+	{OF_DNS, "--expect", VALUE, rename_option, "--answers-all"},
+	{OF_DNS, "--answer", VALUE, rename_option, "--answers-all"},
+	{OF_DNS, "-A", ALONE, rename_option, "--authoritative"},
+	{OF_DNS, "--tcp", ALONE, rename_option, "--transport=tcp"},
 	{OF_DNS, "-H", VALUE, target, NULL},
 	/* ping, check_ping, check_icmp */
 	{OF_PING, "-n", A_NUMBER, if_value, "--packets"},
-	{OF_PING, "-p", VALUE, same, "--packets"},
+	{OF_PING, "-p", VALUE, rename_option, "--packets"},
 	{OF_PING, "-i", VALUE, seconds, "--packet-interval"},
-	{OF_PING, "-s", VALUE, same, "--size"},
-	{OF_PING, "-l", VALUE, same, "--size"},
-	{OF_PING, "-t", VALUE, same, "--ttl"},
+	{OF_PING, "-s", VALUE, rename_option, "--size"},
+	{OF_PING, "-l", VALUE, rename_option, "--size"},
+	{OF_PING, "-t", VALUE, rename_option, "--ttl"},
 	{OF_PING, "-W", VALUE, seconds, "--timeout"},
 	{OF_PING, "-w", VALUE, deadline_or_threshold, "warning"},
 	{OF_PING, "-M", VALUE, path_mtu, "--df"},
-	{OF_PING, "-I", VALUE, same, "--source"},
+	{OF_PING, "-I", VALUE, rename_option, "--source"},
 	{OF_PING | OF_SESSION, "-H", VALUE, target, NULL},
-	/* all of them */
+	/* all types */
 	{ANY, "-c", VALUE, count_or_threshold, "critical"},
 	{ANY, "-w", VALUE, threshold, "warning"},
 	{ANY, "--warning", VALUE, threshold, "warning"},
@@ -352,9 +352,9 @@ static const struct alias aliases[] = {
 	{ANY, "--connect-timeout", VALUE, seconds, "--timeout"},
 	{ANY, "-p", VALUE, advise, PORT_ADVICE},
 	{ANY, "--port", VALUE, advise, PORT_ADVICE},
-	{ANY, "-v", ALONE, same, "--explain"},
-	{ANY, "--verbose", ALONE, same, "--explain"},
-	{ANY & ~OF_WEB, "--json", ALONE, same, "--output=json"}, /* http has a --json of its own */
+	{ANY, "-v", ALONE, rename_option, "--explain"},
+	{ANY, "--verbose", ALONE, rename_option, "--explain"},
+	{ANY & ~OF_WEB, "--json", ALONE, rename_option, "--output=json"}, /* http has a --json of its own */
 	{ANY, "-q", ALONE, ignore, NULL},
 };
 // clang-format on
@@ -372,7 +372,7 @@ static const struct alias *find(const struct aliases *h, const char *typed, size
 	return NULL;
 }
 
-/* An option of ours, with all that belongs to it in one word. Returns how many words it took. */
+/* Copies one of quorate's own options, with its value, as one word. Returns the number of words consumed. */
 static int copy_known(
 	struct aliases *h, const struct cli_option *o, const char *inside, const char *next)
 {
@@ -386,9 +386,9 @@ static int copy_known(
 	return takes_next ? 2 : 1;
 }
 
-static bool fits(enum behind behind, const char *word)
+static bool fits(enum argument argument, const char *word)
 {
-	switch (behind) {
+	switch (argument) {
 	case ALONE:
 		return false;
 	case VALUE:
@@ -401,20 +401,21 @@ static bool fits(enum behind behind, const char *word)
 	return false;
 }
 
-/* INSIDE: what stands behind "=" in the same word, or NULL. Returns how many words ROW took, or -1. */
-static int take(struct aliases *h, const struct alias *row, const char *inside, const char *next)
+/* INSIDE is the text after "=" in the same word, or NULL. Returns the number of words consumed, or -1. */
+static int apply_alias(
+	struct aliases *h, const struct alias *row, const char *inside, const char *next)
 {
-	bool takes_next = inside == NULL && next != NULL && fits(row->behind, next);
+	bool takes_next = inside == NULL && next != NULL && fits(row->argument, next);
 	const char *value = inside != NULL ? inside : takes_next ? next : NULL;
 
-	if (row->behind == VALUE && value == NULL)
+	if (row->argument == VALUE && value == NULL)
 		return aliases_fail(h, "%s needs a value", row->typed);
 	if (row->fn(h, row, value) == -1)
 		return -1;
 	return takes_next ? 2 : 1;
 }
 
-static int take_long(struct aliases *h, const char *word, const char *next)
+static int translate_long_option(struct aliases *h, const char *word, const char *next)
 {
 	size_t n = strcspn(word, "=");
 	const char *inside = word[n] == '=' ? word + n + 1 : NULL;
@@ -422,7 +423,7 @@ static int take_long(struct aliases *h, const char *word, const char *next)
 	const struct cli_option *known = args_find(h->own, h->common, word + 2, n - 2);
 
 	if (row != NULL)
-		return take(h, row, inside, next);
+		return apply_alias(h, row, inside, next);
 	if (known != NULL)
 		return copy_known(h, known, inside, next);
 	strings_add(&h->options, mem_strdup(word));
@@ -430,18 +431,19 @@ static int take_long(struct aliases *h, const char *word, const char *next)
 	return 1;
 }
 
-/* "-kL", "-m5": letters until one takes the rest of the word, or the next one. */
-static int take_letters(struct aliases *h, const char *word, const char *next)
+/* Short options such as "-kL" and "-m5". The first one with a value consumes the rest of the word, or the next word. */
+static int translate_short_options(struct aliases *h, const char *word, const char *next)
 {
 	for (const char *c = word + 1; *c != '\0'; c++) {
 		const char typed[] = {'-', *c, '\0'}, *rest = c[1] != '\0' ? c + 1 : NULL;
 		const struct alias *row = find(h, typed, 2);
 		const struct cli_option *known = args_find_letter(h->own, h->common, *c);
-		bool takes_value = row != NULL ? row->behind == VALUE : known && known->value;
+		bool takes_value = row != NULL ? row->argument == VALUE : known && known->value;
 		int read = 1;
 
 		if (row != NULL)
-			read = take(h, row, takes_value ? rest : NULL, rest != NULL ? NULL : next);
+			read = apply_alias(
+				h, row, takes_value ? rest : NULL, rest != NULL ? NULL : next);
 		else if (known != NULL)
 			read = copy_known(
 				h, known, takes_value ? rest : NULL, rest != NULL ? NULL : next);
@@ -455,13 +457,14 @@ static int take_letters(struct aliases *h, const char *word, const char *next)
 	return 1;
 }
 
-int aliases_take_option(struct aliases *h, int n, char *const *words)
+int aliases_translate_option(struct aliases *h, int n, char *const *words)
 {
 	const char *word = words[0], *next = n > 1 ? words[1] : NULL;
 	size_t length = strcspn(word, "=");
 	const struct alias *row = length > 2 && word[1] != '-' ? find(h, word, length) : NULL;
 
 	if (row != NULL) /* "-connect", "-type=MX" */
-		return take(h, row, word[length] == '=' ? word + length + 1 : NULL, next);
-	return word[1] == '-' ? take_long(h, word, next) : take_letters(h, word, next);
+		return apply_alias(h, row, word[length] == '=' ? word + length + 1 : NULL, next);
+	return word[1] == '-' ? translate_long_option(h, word, next)
+			      : translate_short_options(h, word, next);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Types and targets by the names that they have elsewhere: "icmp", "mx", "tcp://db:5432", "ping https://…". */
+/* The names that other programs use for types and targets: "icmp", "mx", "tcp://db:5432", "ping https://…". */
 #include "proto/options/aliases_internal.h"
 
 #include "proto/base/lists.h"
@@ -18,7 +18,7 @@
 static const struct {
 	const char *typed;
 	int kind;
-	const char *option; /* that it stands for, besides; NULL: none */
+	const char *option; /* an option that the name implies; NULL: none */
 } names[] = {
 	{"icmp", CHECK_PING, NULL},
 	{"fping", CHECK_PING, NULL},
@@ -68,7 +68,7 @@ static char *tls_option(const struct aliases *h)
 	return mem_strdup(h->program == ALIASES_OF_ADD ? "--use-tls" : "--tls");
 }
 
-/* The option that WORD, the name of a type, stands for besides the type. The caller frees it; NULL: none. */
+/* The option that WORD, the name of a type, implies. The caller frees it; NULL: none. */
 static char *option_of_kind(const struct aliases *h, const char *word)
 {
 	int record = find_record(word);
@@ -81,7 +81,7 @@ static char *option_of_kind(const struct aliases *h, const char *word)
 	return record != -1 ? mem_printf("--record=%s", dns_record_names[record]) : NULL;
 }
 
-int aliases_take_kind(struct aliases *h, const char *word)
+int aliases_translate_kind(struct aliases *h, const char *word)
 {
 	char *option = option_of_kind(h, word);
 
@@ -113,7 +113,7 @@ int aliases_scheme_kind(const char *target)
 }
 
 /* "htps://host/", "https:/host", "//host/", "host/path": what WORD should be, or NULL. */
-static char *mend_url(const char *word)
+static char *suggest_url(const char *word)
 {
 	const char *rest = word + strspn(word, "/");
 	char *near = nearest_url(word);
@@ -123,9 +123,9 @@ static char *mend_url(const char *word)
 	return strchr(rest, '/') != NULL ? mem_printf("https://%s", rest) : NULL;
 }
 
-static int refuse_url(struct aliases *h, const char *word)
+static int reject_mistyped_url(struct aliases *h, const char *word)
 {
-	char *mended = mend_url(word);
+	char *mended = suggest_url(word);
 
 	if (mended == NULL)
 		return 0;
@@ -141,7 +141,7 @@ enum carrier {
 	CARRIER_TCP,
 	CARRIER_TLS, /* over TCP, from the first byte */
 	CARRIER_UDP,
-	CARRIER_OTHER /* a protocol that no type speaks */
+	CARRIER_OTHER /* a protocol that no check type supports */
 };
 
 /* Services and schemes by name, without /etc/services, which small systems do not have. */
@@ -200,8 +200,8 @@ static struct service service_of(struct url_part name)
 	return (struct service){0};
 }
 
-/* "smtp mail.example.com": one of the types looks at what speaks it. */
-static int refuse_service(struct aliases *h, const char *word, const char *host)
+/* "smtp mail.example.com": fails, and suggests the check types for that service. Returns 0 for an unknown service. */
+static int reject_service_name(struct aliases *h, const char *word, const char *host)
 {
 	int port = service_of((struct url_part){word, strlen(word)}).port;
 
@@ -217,13 +217,13 @@ static int refuse_service(struct aliases *h, const char *word, const char *host)
 	return -1;
 }
 
-int aliases_refuse_word(struct aliases *h, size_t at)
+int aliases_reject_operand(struct aliases *h, size_t at)
 {
 	const char *word = h->operands.item[at];
 
-	if (refuse_url(h, word) == -1)
+	if (reject_mistyped_url(h, word) == -1)
 		return -1;
-	return at + 1 < h->operands.n ? refuse_service(h, word, h->operands.item[at + 1]) : 0;
+	return at + 1 < h->operands.n ? reject_service_name(h, word, h->operands.item[at + 1]) : 0;
 }
 
 /* The warning names the part and does not repeat it, because a path or a query may hold a secret. */
@@ -233,8 +233,8 @@ static void ignore(struct aliases *h, const struct url *url, const char *part)
 		&h->ignored, mem_printf("the %s in the target %.*s", part, URL_PART(url->host)));
 }
 
-/* Options apply to all targets, so all schemes have to stand for the same one. OPTION is taken; NULL: none. */
-static int take_scheme_option(struct aliases *h, char *option)
+/* Options apply to all targets, so all schemes must imply the same one. Takes ownership of OPTION, which may be NULL. */
+static int add_scheme_option(struct aliases *h, char *option)
 {
 	bool first = h->n_targets++ == 0;
 
@@ -289,7 +289,7 @@ static int read_scheme(struct aliases *h, const char *target, const struct url *
 		free(option); /* it was given for all targets */
 		return 0;
 	}
-	return take_scheme_option(h, option);
+	return add_scheme_option(h, option);
 }
 
 /* "host:https", or a host from a URL whose scheme has a port. */
@@ -323,7 +323,7 @@ static char *fix_host(struct aliases *h, const char *target, const struct url *u
 static char *fix_url(struct aliases *h, const char *target, const struct url *url)
 {
 	if (url->scheme.at != NULL) {
-		if (refuse_url(h, target) == -1)
+		if (reject_mistyped_url(h, target) == -1)
 			return NULL;
 		if (url->fragment.at == NULL || h->kind == CHECK_BROWSER)
 			return mem_strdup(target);

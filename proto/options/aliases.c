@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The course of it: options are translated one by one, operands are gathered and understood together. */
+/* Options are translated one by one. Operands are collected first, and then interpreted together. */
 #include "proto/options/aliases_internal.h"
 
 #include "proto/base/lists.h"
@@ -44,7 +44,7 @@ static bool is_number(const char *word)
 	return *word != '\0' && word[strspn(word, "0123456789")] == '\0';
 }
 
-/* ---- what kind of check the words speak of, before any of them is translated */
+/* ---- guessing the check type, before any argument is translated */
 
 /* --http URL of `monitor add`. (--tls alone is an option of tcp checks.) */
 static int kind_of_option(const struct aliases *h, const char *word)
@@ -62,8 +62,8 @@ static int kind_of_word(const char *word)
 	return kind == -1 ? aliases_find_kind(word) : kind;
 }
 
-/* The words are not told apart yet, so a value may be taken for a type; then its options are not
- * translated. */
+/* The arguments are not parsed yet, so a value may be mistaken for a type; then the options are
+ * not translated. */
 static int guess_kind(const struct aliases *h, int n, char *const *words)
 {
 	int kind = -1;
@@ -79,7 +79,7 @@ static int guess_kind(const struct aliases *h, int n, char *const *words)
 
 /* ---- operands */
 
-static char *take_operand(struct aliases *h, size_t i)
+static char *remove_operand(struct aliases *h, size_t i)
 {
 	char *word = h->operands.item[i];
 
@@ -126,13 +126,13 @@ static void read_dig(struct aliases *h)
 			strings_add(&h->options, mem_strdup("--no-recursion"));
 		else
 			strings_add(&h->ignored, mem_strdup(word));
-		free(take_operand(h, i));
+		free(remove_operand(h, i));
 	}
 	size_t n = h->operands.n;
 	if (n > 1 && is_record(h->operands.item[n - 1]))
-		add_record(h, take_operand(h, n - 1));
+		add_record(h, remove_operand(h, n - 1));
 	else if (n > 1 && is_record(h->operands.item[0]))
-		add_record(h, take_operand(h, 0));
+		add_record(h, remove_operand(h, 0));
 }
 
 /* "tcp HOST PORT", as telnet and nc take it. */
@@ -142,7 +142,7 @@ static void join_ports(struct aliases *h)
 		char *host = h->operands.item[i - 1];
 		if (!is_number(h->operands.item[i]) || strchr(host, ':') != NULL)
 			continue;
-		char *port = take_operand(h, i);
+		char *port = remove_operand(h, i);
 		h->operands.item[i - 1] = mem_printf("%s:%s", host, port);
 		free(host);
 		free(port);
@@ -180,10 +180,10 @@ static int read_check(struct aliases *h)
 		return read_targets(h); /* it needs no type */
 	}
 	if (kind == -1) {
-		kind = aliases_take_kind(h, h->operands.item[at]);
+		kind = aliases_translate_kind(h, h->operands.item[at]);
 		if (kind == -1)
-			return aliases_refuse_word(h, at);
-		free(take_operand(h, at));
+			return aliases_reject_operand(h, at);
+		free(remove_operand(h, at));
 	}
 	h->kind = kind;
 	status = at == 0 ? read_targets(h) : 0;
@@ -242,13 +242,13 @@ static int read_add(struct aliases *h)
 	const char *first = h->operands.item[has_name];
 	int kind = url_is_http(first) ? CHECK_HTTP : aliases_scheme_kind(first);
 
-	if (kind == -1 && (n == 1 || (kind = aliases_take_kind(h, first)) == -1))
+	if (kind == -1 && (n == 1 || (kind = aliases_translate_kind(h, first)) == -1))
 		return 0;
 	if (has_name && url_has_scheme(first))
 		check_name(h, h->operands.item[0], first);
 	if (!url_has_scheme(first))
-		free(take_operand(h, has_name));
-	char *name = has_name ? take_operand(h, 0) : NULL;
+		free(remove_operand(h, has_name));
+	char *name = has_name ? remove_operand(h, 0) : NULL;
 
 	h->kind = kind;
 	if (read_targets(h) == -1 || h->operands.n != 1) {
@@ -257,14 +257,14 @@ static int read_add(struct aliases *h)
 			h->operands.n == 0 ? "the target is missing" : "too many arguments",
 			check_kind_names[kind], check_traits(kind)->word);
 	}
-	char *target = take_operand(h, 0);
+	char *target = remove_operand(h, 0);
 	strings_add(&h->options, mem_printf("--%s=%s", check_kind_names[kind], target));
 	strings_add(&h->operands, name != NULL ? name : mem_strdup(target));
 	free(target);
 	return 0;
 }
 
-/* ---- the whole */
+/* ---- the whole command line */
 
 static int read_words(struct aliases *h, int n, char *const *words)
 {
@@ -277,10 +277,10 @@ static int read_words(struct aliases *h, int n, char *const *words)
 		}
 		if (words[i][0] != '-' || words[i][1] == '\0')
 			strings_add(&h->operands, mem_strdup(words[i]));
-		else if ((read = aliases_take_option(h, n - i, words + i)) == -1)
+		else if ((read = aliases_translate_option(h, n - i, words + i)) == -1)
 			return -1;
 	}
-	if (h->has_unknown) /* what belongs to it may stand among the operands */
+	if (h->has_unknown) /* the value of the unknown option may be among the operands */
 		return 0;
 	return h->program == ALIASES_OF_ADD ? read_add(h) : read_check(h);
 }

@@ -9,17 +9,18 @@
 struct aliases {
 	enum aliases_of program;
 	const struct cli_option *own, *common;
-	bool has_unknown;        /* an option that nobody knows: args_parse() says what is near */
-	bool wants_https;        /* "https HOST" */
-	size_t n_targets;        /* that aliases_fix_target() has read */
-	char *of_scheme;         /* the option that their schemes stand for: "--tls"; NULL: none */
-	int kind;                /* enum check_kind that the words speak of; -1: they do not say */
-	struct strings options;  /* translated, each with its value: "--record=MX" */
-	struct strings operands; /* "", or what comes to stand for the check */
-	struct strings words;    /* all, once they are complete */
-	struct strings ignored;  /* foreign options and parts of targets without effect */
-	char *warning;           /* about a name that resembles a target; NULL: none */
-	char problem[320];       /* "": none */
+	bool has_unknown; /* there is an unknown option, for which args_parse() suggests a similar one */
+	bool wants_https;       /* "https HOST" */
+	size_t n_targets;       /* the number of targets that aliases_fix_target() has read */
+	char *of_scheme;        /* the option that their schemes imply: "--tls"; NULL: none */
+	int kind;               /* the enum check_kind that the arguments indicate; -1: unknown */
+	struct strings options; /* translated, each with its value: "--record=MX" */
+	struct strings
+		operands;       /* the arguments that are not options: a name, a type and targets */
+	struct strings words;   /* the translated command line, once it is complete */
+	struct strings ignored; /* foreign options and parts of targets without effect */
+	char *warning;          /* about a name that resembles a target; NULL: none */
+	char problem[320];      /* "": none */
 };
 
 /* Keeps the first problem. Returns -1. */
@@ -27,19 +28,19 @@ int aliases_fail(struct aliases *h, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Whether the option NAME is among the translated ones. */
 bool aliases_has(const struct aliases *h, const char *name);
 
-/* Translates the option at WORDS[0], of N. Returns how many words it took, or -1. */
-int aliases_take_option(struct aliases *h, int n, char *const *words);
+/* Translates the option at WORDS[0], of N. Returns the number of words consumed, or -1. */
+int aliases_translate_option(struct aliases *h, int n, char *const *words);
 
 /* The type that WORD names, by our name or another's ("icmp", "mx"); -1: none. */
 int aliases_find_kind(const char *word);
-/* The same; what WORD says besides the type (the record of "mx") becomes an option. */
-int aliases_take_kind(struct aliases *h, const char *word);
-/* TARGET as H's kind of check takes it: a new text, or NULL after aliases_fail(). A part that the new text lacks
- * becomes an option, or is listed in IGNORED. */
+/* Like aliases_find_kind(), but also adds the option that WORD implies (the record type of "mx"). */
+int aliases_translate_kind(struct aliases *h, const char *word);
+/* Converts TARGET to the syntax of H's check type. Returns a new string, or NULL after
+ * aliases_fail(). A part that the new string lacks becomes an option, or is listed in IGNORED. */
 char *aliases_fix_target(struct aliases *h, const char *target);
 /* The kind that the scheme of TARGET names ("tcp://db:5432"); -1: there is none. */
 int aliases_scheme_kind(const char *target);
-/* The operand AT is no type: a sentence if it is nearly a URL, or a service. 0, or -1 after aliases_fail(). */
-int aliases_refuse_word(struct aliases *h, size_t at);
+/* For an operand AT that is not a type. Returns -1 after aliases_fail() if it is a mistyped URL or a service name, and otherwise 0. */
+int aliases_reject_operand(struct aliases *h, size_t at);
 
 #endif

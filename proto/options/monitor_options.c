@@ -16,17 +16,17 @@
 
 struct row {
 	const struct field *field;
-	uint32_t variants; /* the kinds that know it; 0: all */
+	uint32_t variants; /* the check types that have the option; 0: all */
 	char *path, *name, *value, *help;
 };
 
 struct monitor_options {
 	struct row *row;
-	struct cli_option *table; /* as many, and one that ends it */
+	struct cli_option *table; /* one entry for each row, and a terminator */
 	size_t n;
 };
 
-/* Where the table's own name would not be what people look for. */
+/* Options for which the name of the field would be hard to find. */
 static const struct {
 	const char *path, *name;
 } renamed[] = {
@@ -37,7 +37,7 @@ static const struct {
 
 /* ---- from fields to options */
 
-static bool is_one_by_one(const struct field *f)
+static bool takes_one_item(const struct field *f)
 {
 	return f->type == FIELD_STRINGS || f->type == FIELD_PAIRS || f->type == FIELD_CREDENTIALS ||
 	       f->type == FIELD_LIST;
@@ -45,7 +45,7 @@ static bool is_one_by_one(const struct field *f)
 
 static bool may_be_repeated(const struct field *f)
 {
-	return is_one_by_one(f) ||
+	return takes_one_item(f) ||
 	       (f->type == FIELD_CUSTOM && strstr(f->custom->json_schema, "\"array\""));
 }
 
@@ -54,8 +54,8 @@ static bool is_true_by_default(const struct field *f)
 	return f->type == FIELD_BOOL && f->fallback && strcmp(f->fallback, "true") == 0;
 }
 
-/* "follow: true" will do: its option may stand alone. */
-static bool takes_true(const struct field *f)
+/* Whether F accepts true, as `follow` does, so that its option needs no value. */
+static bool accepts_true(const struct field *f)
 {
 	return f->type == FIELD_CUSTOM && strstr(f->custom->json_schema, "\"boolean\"");
 }
@@ -66,7 +66,7 @@ static bool is_number(const struct field *f)
 	       strcmp(f->custom->json_schema, "{\"type\": \"number\"}") == 0;
 }
 
-/* The part of PATH behind "request." or "expect.". */
+/* The part of PATH after "request." or "expect.". */
 static const char *inner_path(const char *path)
 {
 	const char *dot = strchr(path, '.');
@@ -81,7 +81,7 @@ static bool is_taken(const struct monitor_options *o, const char *name)
 	return false;
 }
 
-/* A name that both parts have is spelled out for the second of them. */
+/* If request and expect have a field of the same name, the second one gets its full path. */
 static char *make_name(
 	const struct monitor_options *o, const struct field *f, const char *path, bool whole)
 {
@@ -95,7 +95,7 @@ static char *make_name(
 	for (char *c = name; *c; c++)
 		*c = strchr("_.", *c) ? '-' : *c;
 	size_t n = strlen(name);
-	if (is_one_by_one(f) && n > 1 && name[n - 1] == 's')
+	if (takes_one_item(f) && n > 1 && name[n - 1] == 's')
 		name[n - 1] = '\0';
 	if (!whole && is_taken(o, name)) {
 		free(name);
@@ -104,7 +104,7 @@ static char *make_name(
 	return name;
 }
 
-static char *joined(const char *const *words, const char *separator)
+static char *join_words(const char *const *words, const char *separator)
 {
 	char *all = mem_strdup("");
 
@@ -114,7 +114,7 @@ static char *joined(const char *const *words, const char *separator)
 }
 
 /* "FOLLOW" of "expect.follow". */
-static char *capitals(const struct field *f)
+static char *value_placeholder(const struct field *f)
 {
 	const char *last = strrchr(f->name, '_');
 	char *text = mem_strdup(last ? last + 1 : f->name);
@@ -124,10 +124,10 @@ static char *capitals(const struct field *f)
 	return text;
 }
 
-/* The words that F accepts, where they are too many to stand behind the option's name. */
-static char *many_words(const struct field *f)
+/* The values that F accepts, if they are too many to print after the option's name; otherwise NULL. */
+static char *long_value_list(const struct field *f)
 {
-	char *words = f->type == FIELD_ENUM ? joined(f->names, ", ") : NULL;
+	char *words = f->type == FIELD_ENUM ? join_words(f->names, ", ") : NULL;
 
 	if (words && strlen(words) <= WORDS_MAX) {
 		free(words);
@@ -138,11 +138,11 @@ static char *many_words(const struct field *f)
 
 static char *make_value(const struct field *f)
 {
-	char *words = many_words(f);
+	char *words = long_value_list(f);
 
 	free(words);
 	if (words)
-		return capitals(f);
+		return value_placeholder(f);
 	switch (f->type) {
 	case FIELD_BOOL:
 		return NULL;
@@ -154,23 +154,23 @@ static char *make_value(const struct field *f)
 	case FIELD_PERCENT:
 		return mem_strdup("PERCENT");
 	case FIELD_ENUM:
-		return joined(f->names, "|");
+		return join_words(f->names, "|");
 	case FIELD_PAIRS:
 	case FIELD_CREDENTIALS:
 		return mem_strdup("'NAME: VALUE'");
 	case FIELD_LIST:
 		return mem_strdup(f->word ? f->word_form : "YAML");
 	case FIELD_CUSTOM:
-		return takes_true(f)  ? mem_strdup("[N]")
-		       : is_number(f) ? mem_strdup("N")
-				      : capitals(f);
+		return accepts_true(f) ? mem_strdup("[N]")
+		       : is_number(f)  ? mem_strdup("N")
+				       : value_placeholder(f);
 	default:
 		return mem_strdup("TEXT");
 	}
 }
 
 /* DOC as the middle of a sentence. */
-static char *as_words(const char *doc)
+static char *doc_as_clause(const char *doc)
 {
 	static const char whether[] = "Whether ";
 	size_t n;
@@ -203,14 +203,14 @@ static char *make_help(const struct field *f, const struct field *parent, uint32
 	for (int kind = 0; kind < CHECK_KIND_COUNT && variants; kind++)
 		if (variants & 1u << kind)
 			kinds[n++] = check_kind_names[kind];
-	char *of = joined(kinds, ", "), *words = as_words(f->doc),
-	     *whole = parent ? as_words(parent->doc) : mem_strdup("");
+	char *of = join_words(kinds, ", "), *words = doc_as_clause(f->doc),
+	     *whole = parent ? doc_as_clause(parent->doc) : mem_strdup("");
 	char *fallback = f->type == FIELD_BOOL || !f->fallback
 				 ? mem_strdup("")
 				 : mem_printf(" (default: %s)", f->fallback);
 	without_quotes(fallback);
 	whole[strcspn(whole, ";")] = '\0';
-	char *many = many_words(f);
+	char *many = long_value_list(f);
 	char *help = mem_printf("%s%s%s%s%s%s%s%s%s%s", of, n ? ": " : "",
 		is_true_by_default(f) ? "without it, " : "", whole, parent ? ": " : "", words,
 		many ? "; one of " : "", many ? many : "",
@@ -244,7 +244,7 @@ static void add_fields(struct monitor_options *o, const struct schema *schema,
 		char *inner = mem_printf("%s.%s", path, f->name);
 		uint32_t exists = f->variants ? f->variants : variants;
 		if (f->flags & FIELD_OF_VERDICT)
-			; /* one check has none */
+			; /* a single check has no verdict */
 		else if (f->type == FIELD_OBJECT)
 			add_fields(o, f->sub, f, inner, exists);
 		else if (!(f->flags & (FIELD_READONLY | FIELD_WIRE)))
@@ -299,7 +299,8 @@ struct cli_option *monitor_options_of(const struct monitor_options *o, int kind)
 	for (size_t i = 0; i < o->n; i++)
 		if (o->row[i].variants == 0 || o->row[i].variants & 1u << kind) {
 			table[n] = o->table[i];
-			if (o->row[i].variants != 0) /* "http, redirect: " is said by KIND */
+			if (o->row[i].variants !=
+				0) /* KIND makes the prefix "http, redirect: " redundant */
 				table[n].help = strstr(table[n].help, ": ") + 2;
 			n++;
 		}
@@ -308,7 +309,7 @@ struct cli_option *monitor_options_of(const struct monitor_options *o, int kind)
 
 /* ---- from words to values */
 
-/* TEXT as YAML ("status: 301, location: …" needs no braces); what is none stays a text. */
+/* Parses TEXT as a YAML object ("status: 301, location: …" needs no braces). Invalid YAML stays a string. */
 static json_t *yaml_or_text(const char *text)
 {
 	char *braced = mem_printf(*text == '{' ? "%s" : "{%s}", text);
@@ -326,7 +327,7 @@ static json_t *yaml_or_text(const char *text)
 	return value;
 }
 
-/* Of a credential: what stands there, or {secret: NAME}. */
+/* Parses a credential: {secret: NAME}, or else the literal text. */
 static json_t *secret_or_text(const char *text)
 {
 	json_t *value = *text == '{' ? yaml_or_text(text) : NULL;
@@ -354,8 +355,8 @@ static json_t *list_or_number(const char *text)
 	return list;
 }
 
-/* VALUE (taken), added to what was said BEFORE where the field is a list. */
-static json_t *more_of(const struct field *f, json_t *before, json_t *value)
+/* Takes ownership of VALUE. If the field is a list, appends it to the earlier value BEFORE. */
+static json_t *append_to_list(const struct field *f, json_t *before, json_t *value)
 {
 	json_t *list;
 
@@ -384,7 +385,7 @@ static json_t *add_pair(const struct field *f, json_t *pairs, const char *text)
 	return pairs;
 }
 
-/* What the option says, added to what it said BEFORE. TEXT NULL: it stands alone. A new reference. */
+/* The value of an option with the argument TEXT, added to its earlier value BEFORE. A new reference. */
 static json_t *value_of(const struct field *f, json_t *before, const char *text)
 {
 	json_t *list;
@@ -397,7 +398,7 @@ static json_t *value_of(const struct field *f, json_t *before, const char *text)
 	case FIELD_PERCENT:
 		return schema_number_or_text(text);
 	case FIELD_CUSTOM:
-		return *text ? more_of(f, before, list_or_number(text)) : json_true();
+		return *text ? append_to_list(f, before, list_or_number(text)) : json_true();
 	case FIELD_CREDENTIAL:
 		return secret_or_text(text);
 	case FIELD_PAIRS:

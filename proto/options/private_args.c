@@ -15,8 +15,9 @@ struct search {
 	size_t length;
 };
 
-/* Whether the option is one of a credential in SCHEMA, whose objects stand at PATH. */
-static bool finds(const struct search *s, const struct schema *schema, const char *path)
+/* Whether the option sets a credential in SCHEMA, whose objects are at PATH. */
+static bool is_credential_option(
+	const struct search *s, const struct schema *schema, const char *path)
 {
 	bool found = false;
 
@@ -26,7 +27,7 @@ static bool finds(const struct search *s, const struct schema *schema, const cha
 		const char *name = monitor_options_name(s->options, inner);
 
 		if (f->type == FIELD_OBJECT)
-			found = finds(s, f->sub, inner);
+			found = is_credential_option(s, f->sub, inner);
 		else if (f->type == FIELD_CREDENTIAL || f->type == FIELD_CREDENTIALS)
 			found = name && strlen(name) == s->length &&
 				memcmp(name, s->name, s->length) == 0;
@@ -35,7 +36,7 @@ static bool finds(const struct search *s, const struct schema *schema, const cha
 	return found;
 }
 
-/* WORD is an option, and NEXT the word behind it, or NULL. */
+/* WORD is an option, and NEXT the word after it, or NULL. */
 static void hide(struct monitor_options **options, char *word, char *next)
 {
 	size_t length = strcspn(word + 2, "=");
@@ -47,12 +48,12 @@ static void hide(struct monitor_options **options, char *word, char *next)
 	if (!*options) /* most command lines need none */
 		*options = monitor_options_new();
 	s.options = *options;
-	if (finds(&s, &monitor_schema, ""))
+	if (is_credential_option(&s, &monitor_schema, ""))
 		memset(value, '*', strlen(value));
 }
 
-/* Log-in, header, cookie and body by the letters that curl has for them (proto/options/aliases.h). */
-static void hide_of_curl(char *word, char *next)
+/* Hides the values of curl's short options for login, header, cookie and body (proto/options/aliases.h). */
+static void hide_curl_option(char *word, char *next)
 {
 	char *value = word[2] != '\0' ? word + 2 : next;
 
@@ -62,7 +63,7 @@ static void hide_of_curl(char *word, char *next)
 
 char **private_args(int argc, char **argv)
 {
-	static char **copy; /* reachable to the end */
+	static char **copy; /* static, so that it stays reachable until exit */
 	struct monitor_options *options = NULL;
 
 	copy = mem_array((size_t)argc + 1, sizeof(*copy));
@@ -72,7 +73,7 @@ char **private_args(int argc, char **argv)
 		if (strncmp(copy[i], "--", 2) == 0)
 			hide(&options, argv[i], argv[i + 1]);
 		else if (copy[i][0] == '-' && copy[i][1] != '\0')
-			hide_of_curl(argv[i], argv[i + 1]);
+			hide_curl_option(argv[i], argv[i + 1]);
 	if (options)
 		monitor_options_free(options);
 	return copy;

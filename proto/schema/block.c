@@ -10,11 +10,11 @@
 #include <string.h>
 
 /* A text of this length is compressed; for a shorter one, zlib takes too long to start. JSON text never begins with the mark. */
-#define FOLDED_FROM_BYTES 200
-#define FOLDED_MAX_BYTES  UINT16_MAX
-#define FOLDED_MARK       '\1'
+#define COMPRESS_FROM_BYTES 200
+#define COMPRESS_MAX_BYTES  UINT16_MAX
+#define COMPRESSED_MARK     '\1'
 
-struct folded {
+struct compressed {
 	char mark;
 	uint16_t text_bytes, size_bytes;
 	char data[];
@@ -29,35 +29,36 @@ static const char dictionary[] =
 	"\"fate\":\"counted\",\"detail\":\"connection \",\"address\":\":443\",\"duration_ms\":0,\"phases\":{\"resolve_us\":0,"
 	"\"connect_us\":0,\"tls_us\":0,\"first_byte_us\":0,\"transfer_us\":0,\"total_us\":0}},";
 
-static const struct folded *folded_of(const char *stored)
+static const struct compressed *as_compressed(const char *stored)
 {
-	return stored[0] == FOLDED_MARK ? (const void *)stored : NULL;
+	return stored[0] == COMPRESSED_MARK ? (const void *)stored : NULL;
 }
 
 static size_t size_of(const char *stored)
 {
 	if (!stored)
 		return 0;
-	return folded_of(stored) ? sizeof(struct folded) + folded_of(stored)->size_bytes
-				 : strlen(stored) + 1;
+	return as_compressed(stored) ? sizeof(struct compressed) + as_compressed(stored)->size_bytes
+				     : strlen(stored) + 1;
 }
 
-/* Takes TEXT. */
-static char *fold(char *text)
+/* Takes ownership of TEXT. Returns its compressed form, or TEXT itself if compression does not pay. */
+static char *compress_text(char *text)
 {
 	size_t text_bytes = strlen(text);
 
-	if (text_bytes < FOLDED_FROM_BYTES || text_bytes > FOLDED_MAX_BYTES)
+	if (text_bytes < COMPRESS_FROM_BYTES || text_bytes > COMPRESS_MAX_BYTES)
 		return text;
 	size_t size_bytes;
 	char *data = mem_resize(NULL, text_bytes, 1);
-	if ((size_bytes = gzip_fold_short(dictionary, text, text_bytes, data, text_bytes)) == 0) {
+	if ((size_bytes = gzip_compress_short(dictionary, text, text_bytes, data, text_bytes)) ==
+		0) {
 		free(data);
 		return text;
 	}
-	struct folded *out = mem_resize(NULL, sizeof(*out) + size_bytes, 1);
+	struct compressed *out = mem_resize(NULL, sizeof(*out) + size_bytes, 1);
 	memset(out, 0, sizeof(*out)); /* blocks are compared bytewise */
-	out->mark = FOLDED_MARK;
+	out->mark = COMPRESSED_MARK;
 	out->text_bytes = (uint16_t)text_bytes;
 	out->size_bytes = (uint16_t)size_bytes;
 	memcpy(out->data, data, size_bytes);
@@ -68,7 +69,7 @@ static char *fold(char *text)
 
 static char *stored_form(const json_t *value)
 {
-	return value && !json_is_null(value) ? fold(wire_tree(value)) : NULL;
+	return value && !json_is_null(value) ? compress_text(wire_tree(value)) : NULL;
 }
 
 void json_block_set(struct json_block *b, const json_t *value)
@@ -100,12 +101,12 @@ void json_block_copy(struct json_block *to, const struct json_block *from)
 
 char *json_block_text(const struct json_block *b)
 {
-	const struct folded *f = b->text ? folded_of(b->text) : NULL;
+	const struct compressed *f = b->text ? as_compressed(b->text) : NULL;
 
 	if (!f)
 		return mem_strdup(b->text);
 	char *text = mem_resize(NULL, f->text_bytes + 1U, 1);
-	gzip_unfold_short(dictionary, f->data, f->size_bytes, text, f->text_bytes);
+	gzip_decompress_short(dictionary, f->data, f->size_bytes, text, f->text_bytes);
 	text[f->text_bytes] = '\0';
 	return text;
 }

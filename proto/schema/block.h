@@ -15,7 +15,7 @@ extern const struct field_custom json_block_custom;
 
 /* VALUE is borrowed; NULL and JSON null clear B. */
 void json_block_set(struct json_block *b, const json_t *value);
-/* The same, but VALUE is taken. Returns whether the text has changed. */
+/* Like json_block_set(), but takes ownership of VALUE. Returns whether the text has changed. */
 bool json_block_take(struct json_block *b, json_t *value);
 void json_block_copy(struct json_block *to, const struct json_block *from);
 /* A new reference; NULL: B is not set. */

@@ -9,8 +9,9 @@ size_t field_max(const struct field *f); /* the limit of a text or list */
 /* Whether a number has bounds, that is, min and max are not both 0. */
 bool field_bounded(const struct field *f);
 
-/* A single value of any type, without its limits to other fields. The first function returns NULL when the value is not
- * set, the second one 0, or -1 after adding a problem. */
+/* Encode or decode a single value of any type, without the rules that involve other fields.
+ * Encoding returns NULL if the value is not set. Decoding returns 0, or -1 after adding a
+ * problem. */
 json_t *schema_encode_value(const struct field *f, unsigned flags, const void *in);
 MUST_CHECK int schema_decode_value(const struct field *f, unsigned flags, const json_t *in,
 	void *out, struct problems *problems);

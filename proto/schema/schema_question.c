@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
-/* Finds values that are valid, but often meant otherwise. */
+/* Warns of values that are valid, but probably not what the user meant. */
 #include "proto/schema/schema.h"
 #include "proto/schema/schema_internal.h"
 
 #include <string.h>
 
 /* In many programs 0.2 stands for 20 %. Here a number is the percentage itself. */
-static void question_percent(const json_t *in, const char *path, struct problems *questions)
+static void warn_of_fraction(const json_t *in, const char *path, struct problems *questions)
 {
 	const char *text = json_string_value(in);
 	double value = json_number_value(in);
@@ -20,13 +20,13 @@ static void question_percent(const json_t *in, const char *path, struct problems
 			value, value * 100, value * 100, value);
 }
 
-static void question_field(
+static void warn_of_field(
 	const struct field *f, const json_t *in, const char *path, struct problems *questions)
 {
 	char inner[PATH_SIZE];
 
 	if (f->type == FIELD_PERCENT)
-		question_percent(in, path, questions);
+		warn_of_fraction(in, path, questions);
 	else if (f->type == FIELD_OBJECT)
 		schema_question(f->sub, in, path, questions);
 	for (size_t i = 0; f->type == FIELD_LIST && i < json_array_size(in); i++) {
@@ -46,6 +46,6 @@ void schema_question(
 		if (value == NULL)
 			continue;
 		schema_join_path(inner, path, f->name);
-		question_field(f, value, inner, questions);
+		warn_of_field(f, value, inner, questions);
 	}
 }

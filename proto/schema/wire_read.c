@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Reads an object from text. Whatever is not quite usual is left to jansson and schema_decode(), a single value or
- * the whole object, so that there is one place that says what is accepted. */
+/* Reads an object from text. Anything unusual, a single value or the whole object, is left to
+ * jansson and schema_decode(), so that only one place defines what is accepted. */
 #include "proto/schema/wire.h"
 
 #include "proto/base/clock.h"
@@ -89,7 +89,7 @@ static char peek(struct reader *r)
 	return r->at < r->end ? *r->at : '\0';
 }
 
-static bool take(struct reader *r, char c)
+static bool consume_char(struct reader *r, char c)
 {
 	if (peek(r) != c)
 		return false;
@@ -97,9 +97,9 @@ static bool take(struct reader *r, char c)
 	return true;
 }
 
-/* Takes a text without escapes and with ASCII only. Returns its beginning; NULL: it is something else, and nothing
- * was taken. */
-static const char *take_plain(struct reader *r, size_t *size_bytes)
+/* Consumes an ASCII string without escapes, and returns its first character. Otherwise returns
+ * NULL, and consumes nothing. */
+static const char *consume_plain_string(struct reader *r, size_t *size_bytes)
 {
 	const char *begin, *at;
 
@@ -155,7 +155,7 @@ static int read_int(struct reader *r, const struct field *f, int64_t *out)
 static int read_text(struct reader *r, const struct field *f, char **out)
 {
 	size_t n;
-	const char *text = take_plain(r, &n);
+	const char *text = consume_plain_string(r, &n);
 
 	if (text == NULL)
 		return read_tree(r, f, out);
@@ -168,10 +168,10 @@ static int read_text(struct reader *r, const struct field *f, char **out)
 }
 
 /* Copies a short text to QUOTED, with a NUL at its end. */
-static int take_short(struct reader *r, char quoted[QUOTED_MAX + 1])
+static int read_short_string(struct reader *r, char quoted[QUOTED_MAX + 1])
 {
 	size_t n;
-	const char *text = take_plain(r, &n);
+	const char *text = consume_plain_string(r, &n);
 
 	if (text == NULL || n > QUOTED_MAX)
 		return -1;
@@ -184,7 +184,7 @@ static int read_enum(struct reader *r, const struct field *f, int *out)
 {
 	char name[QUOTED_MAX + 1];
 
-	if (take_short(r, name) == -1)
+	if (read_short_string(r, name) == -1)
 		return -1;
 	for (int v = 0; f->names[v] != NULL; v++) {
 		if (strcmp(f->names[v], name) == 0) {
@@ -204,7 +204,7 @@ static int read_items(struct reader *r, const struct field *f, const void *blank
 		if (out->n == field_max(f))
 			return -1;
 		if (out->n == room) {
-			/* In few steps: a large block is slow to find when the heap has many gaps. */
+			/* Grows in few steps: a large block is slow to allocate when the heap is fragmented. */
 			room = room == 0 ? FIRST_ITEMS : GROWTH * room;
 			room = room < field_max(f) ? room : field_max(f);
 			out->item = mem_resize(out->item, room, size_bytes);
@@ -213,8 +213,8 @@ static int read_items(struct reader *r, const struct field *f, const void *blank
 		memcpy(item, blank, size_bytes);
 		if (read_object(r, f->sub, item) == -1)
 			return -1;
-	} while (take(r, ','));
-	return take(r, ']') ? 0 : -1;
+	} while (consume_char(r, ','));
+	return consume_char(r, ']') ? 0 : -1;
 }
 
 /* Whether the defaults of an object can be copied, because no memory belongs to them. */
@@ -238,9 +238,9 @@ static int read_list(struct reader *r, const struct field *f, struct list *out)
 	void *blank;
 	int rc;
 
-	if (!take(r, '['))
+	if (!consume_char(r, '['))
 		return -1;
-	if (take(r, ']'))
+	if (consume_char(r, ']'))
 		return 0;
 	ensure(defaults_are_flat(f->sub));
 	blank = mem_alloc(f->sub->size_bytes);
@@ -263,9 +263,9 @@ static int read_value(struct reader *r, const struct field *f, void *out)
 	case FIELD_ENUM:
 		return read_enum(r, f, out);
 	case FIELD_ID:
-		return take_short(r, quoted) == 0 ? id_parse(quoted, out) : -1;
+		return read_short_string(r, quoted) == 0 ? id_parse(quoted, out) : -1;
 	case FIELD_TIME:
-		return take_short(r, quoted) == 0 ? time_parse(quoted, out) : -1;
+		return read_short_string(r, quoted) == 0 ? time_parse(quoted, out) : -1;
 	case FIELD_LIST:
 		return read_list(r, f, out);
 	case FIELD_OBJECT:
@@ -275,11 +275,11 @@ static int read_value(struct reader *r, const struct field *f, void *out)
 	}
 }
 
-/* Members mostly come in the order of the table, so the search goes on behind the last one. Returns the place in the
+/* Members mostly come in the order of the table, so the search continues after the last one. Returns the index in the
  * table; -1: there is no such member. */
-static int take_name(struct reader *r, const struct schema *schema, int last)
+static int read_member_name(struct reader *r, const struct schema *schema, int last)
 {
-	int n = take(r, '"') ? (int)schema->n_fields : 0;
+	int n = consume_char(r, '"') ? (int)schema->n_fields : 0;
 
 	for (int k = 1; k <= n; k++) {
 		int i = last + k < n ? last + k : last + k - n;
@@ -299,7 +299,7 @@ static int read_member(struct reader *r, const struct schema *schema, void *out,
 	const struct field *f = &schema->fields[i];
 	const char *why;
 
-	if (!take(r, ':') || read_value(r, f, field_at(f, out)) == -1)
+	if (!consume_char(r, ':') || read_value(r, f, field_at(f, out)) == -1)
 		return -1;
 	return f->check == NULL ? 0 : f->check(field_at(f, out), &why);
 }
@@ -313,23 +313,23 @@ static int read_members(struct reader *r, const struct schema *schema, void *out
 	ensure(schema->selector == NULL && schema->form == NULL && schema->n_fields <= FIELDS_MAX);
 	if (peek(r) != '}') {
 		do {
-			i = take_name(r, schema, i);
+			i = read_member_name(r, schema, i);
 			if (i == -1 || (seen >> i & 1) != 0 || read_member(r, schema, out, i) == -1)
 				return -1;
 			seen |= UINT64_C(1) << i;
-		} while (take(r, ','));
+		} while (consume_char(r, ','));
 	}
 	for (size_t k = 0; k < schema->n_fields; k++)
 		if ((schema->fields[k].flags & FIELD_REQUIRED) != 0 && (seen >> k & 1) == 0)
 			return -1;
 	if (schema->check != NULL)
 		schema->check(out, "", &r->problems);
-	return take(r, '}') && r->problems.total == 0 ? 0 : -1;
+	return consume_char(r, '}') && r->problems.total == 0 ? 0 : -1;
 }
 
 static int read_object(struct reader *r, const struct schema *schema, void *out)
 {
-	return take(r, '{') ? read_members(r, schema, out) : -1;
+	return consume_char(r, '{') ? read_members(r, schema, out) : -1;
 }
 
 int wire_read_over(const struct schema *schema, const char *text, size_t size_bytes, void *out,

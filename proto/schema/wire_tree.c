@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Writes a tree of JSON values as text. json_dumps() does the same, but looks for circles on the way, which takes most of its
- * time: it notes the address of each object and list as a text in a table. A program's own trees have no circles.
+ * Writes a tree of JSON values as text. json_dumps() does the same, but spends most of its time
+ * on detecting cycles: it records the address of each object and array as a string in a hash
+ * table. The program's own trees have no cycles.
  */
 #include "proto/schema/wire.h"
 
@@ -12,7 +13,7 @@
 
 static void write_value(struct text_writer *writer, const json_t *value);
 
-/* A character beyond ASCII stands for itself. */
+/* Non-ASCII characters need no escape. */
 static bool has_escapes(const char *text, size_t size_bytes)
 {
 	for (size_t i = 0; i < size_bytes; i++)
@@ -49,7 +50,7 @@ static void write_name(struct text_writer *writer, const char *name)
 
 static void write_members(struct text_writer *writer, const json_t *object)
 {
-	json_t *in = (json_t *)(uintptr_t)object; /* jansson's iterators want it like this */
+	json_t *in = (json_t *)(uintptr_t)object; /* jansson's iterators are not const */
 
 	text_writer_put(writer, "{", 1);
 	for (void *at = json_object_iter(in); at != NULL; at = json_object_iter_next(in, at)) {

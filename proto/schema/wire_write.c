@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Writes an object as text. Members that the reader would set to the same value anyway are written first and then
- * taken back, since their text shows best that they are the default. */
+/* Writes an object as text. A member with its default value is written first and then removed,
+ * because comparing the text is the simplest way to recognize the default. */
 #include "proto/schema/wire.h"
 
 #include "proto/base/clock.h"
@@ -160,7 +160,7 @@ static bool same_text(const char *text, size_t size_bytes, const char *other)
 	return strlen(other) == size_bytes && memcmp(text, other, size_bytes) == 0;
 }
 
-/* Whether a reader that misses F would set the value that was written as TEXT. */
+/* Whether TEXT is the value that a reader assumes if F is absent. */
 static bool is_default(const struct field *f, const char *text, size_t size_bytes)
 {
 	if ((f->flags & FIELD_REQUIRED) != 0)
@@ -178,7 +178,7 @@ static void write_name(struct text_writer *writer, const struct field *f)
 	text_writer_put(writer, ":", 1);
 }
 
-/* Returns whether F is set. Otherwise the caller takes back what was written. */
+/* Returns whether F is set. Otherwise the caller removes what was written. */
 static bool write_member(struct text_writer *writer, const struct field *f, const void *in)
 {
 	const struct buf *b = writer->out;
@@ -231,5 +231,5 @@ int wire_write(struct buf *out, const struct schema *schema, const void *object)
 	struct text_writer writer = {.out = out};
 
 	write_object(&writer, schema, object);
-	return writer.full || buf_add(out, "", 0) == -1 ? -1 : 0; /* the latter ends the text */
+	return writer.full || buf_add(out, "", 0) == -1 ? -1 : 0; /* buf_add() appends the NUL */
 }

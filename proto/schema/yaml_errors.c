@@ -20,7 +20,7 @@ int yaml_fail(struct reader *r, int line, int column, const char *format, ...)
 	return -1;
 }
 
-/* Messages of libyaml, and what to say instead. */
+/* Messages of libyaml, and their replacements. */
 static const struct {
 	const char *theirs, *ours;
 } sentences[] = {

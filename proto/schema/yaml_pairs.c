@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * JSON writes a character beyond U+FFFF as two escapes, the halves of a surrogate pair. YAML has a
- * single escape for it, \U0001f600, and libyaml refuses halves. Escapes have a meaning only in
+ * single escape for it, \U0001f600, and libyaml rejects halves. Escapes have a meaning only in
  * double quotes, and only libyaml knows which text is in double quotes. So each pair is replaced by
  * YAML's escape, wherever it is. Two of the characters that Unicode reserves for internal use fill
  * the remaining space, so that all positions stay the same. They also store which hexadecimal

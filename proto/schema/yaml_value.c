@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Reads the values of a document from libyaml's events into json_t, together with a tree of marks
- * of the same shape that has their places. Stops at the first mistake. This file accepts any value
+ * of the same shape that has their positions. Stops at the first error. This file accepts any value
  * in the subset of YAML; the schema decides later which ones are valid.
  */
 #include "proto/base/mem.h"

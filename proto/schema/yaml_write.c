@@ -26,7 +26,7 @@ static bool is_typed_in_1_1(const char *text)
 	return colon && *text >= '1' && *text <= '9' && !text[strspn(text, "0123456789:")];
 }
 
-/* Whether TEXT without quotes would be read as something else than a text. */
+/* Whether TEXT without quotes would be read as something other than this string. */
 static bool needs_quotes(const char *text)
 {
 	const char *why;
@@ -78,7 +78,7 @@ static void write_object(yaml_emitter_t *emitter, const json_t *object)
 	emit(emitter, &event, yaml_mapping_end_event_initialize(&event));
 }
 
-/* Lists of simple values stand in one line. */
+/* Lists of scalars are written on one line. */
 static void write_list(yaml_emitter_t *emitter, const json_t *list)
 {
 	yaml_sequence_style_t style = YAML_FLOW_SEQUENCE_STYLE;

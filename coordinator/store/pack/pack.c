@@ -313,7 +313,7 @@ int pack_decode(const uint8_t *bytes, size_t size_bytes,
 	if (size_bytes < SIZE_BYTES || texts_bytes > size_bytes - SIZE_BYTES)
 		return -1;
 	buf_init(&texts, TEXT_MAX_BYTES);
-	if (gzip_unfold(bytes + SIZE_BYTES, texts_bytes, &texts) == -1)
+	if (gzip_decompress(bytes + SIZE_BYTES, texts_bytes, &texts) == -1)
 		rc = -1;
 	struct bits_in in = {.byte = bytes + SIZE_BYTES + texts_bytes,
 		.end = 8 * (size_bytes - SIZE_BYTES - texts_bytes)};
