@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Notices that the machine was disturbed: the loop stood still (the process was stopped, or had no
+ * Detects that the machine was disturbed: the loop stalled (the process was stopped, or had no
  * CPU), or the two clocks moved apart (the machine slept, or the wall clock was set). A check that
  * ran at that time gives no vote.
  */
@@ -9,14 +9,14 @@
 
 #include <stdint.h>
 
-#define CLOCK_JUMP_TICK_MS 500  /* how often to look */
+#define CLOCK_JUMP_TICK_MS 500  /* the interval of clock_jump_detect() */
 #define CLOCK_JUMP_JUMP_MS 2000 /* a larger difference is a jump */
 
 enum clock_jump_kind { CLOCK_JUMP_NONE, CLOCK_JUMP_STALL, CLOCK_JUMP_CLOCK };
 extern const char *const clock_jump_names[]; /* none stall clock */
 
 struct clock_jump {
-	int64_t looked_at_ms, looked_wall_ms;
+	int64_t sampled_at_ms, sampled_wall_ms;
 	/* Time of the last jump. Checks that began before it do not count. INT64_MIN: there was
 	 * none. */
 	int64_t jumped_at_ms;
@@ -25,11 +25,10 @@ struct clock_jump {
 
 void clock_jump_init(struct clock_jump *t, int64_t now_ms, int64_t now_wall_ms);
 /*
- * To be called at least every CLOCK_JUMP_TICK_MS, and before a result is used. *GAP_MS says for how
- * long the loop stood still, or how far the wall clock moved ahead of the monotonic one (negative:
+ * To be called at least every CLOCK_JUMP_TICK_MS, and before a result is used. *GAP_MS is how long the loop stalled, or how far the wall clock moved ahead of the monotonic one (negative:
  * back).
  */
-enum clock_jump_kind clock_jump_look(
+enum clock_jump_kind clock_jump_detect(
 	struct clock_jump *t, int64_t now_ms, int64_t now_wall_ms, int64_t *gap_ms);
 
 #endif

@@ -62,7 +62,7 @@ static void learn_cb(void *arg, const struct sockaddr *address)
 static void set_self_test(struct daemon *d)
 {
 	anchors_set(d->anchors, &d->conf.anchors);
-	connectivity_guard_enable(d->connectivity_guard, !anchors_judge(d->anchors));
+	connectivity_guard_enable(d->connectivity_guard, !anchors_suffice(d->anchors));
 }
 
 static void reload(struct daemon *d)
@@ -141,7 +141,7 @@ static void reload_cb(void *arg, int signal)
 static void tick_cb(void *arg)
 {
 	struct daemon *d = arg;
-	daemon_look_for_jump(d);
+	daemon_detect_clock_jump(d);
 	timer_set(&d->tick, CLOCK_JUMP_TICK_MS);
 }
 
@@ -157,7 +157,7 @@ static int open_parts(struct daemon *d)
 		return -1;
 	}
 	/* The wait is for a predecessor that is still stopping. An enrolled probe has a new name at each start. */
-	if (!d->enrolment && instance_lock_take(&d->conf, d->token, 2 * STOP_MS))
+	if (!d->enrolment && instance_lock_acquire(&d->conf, d->token, 2 * STOP_MS))
 		return -1;
 	if (d->conf.coordinator.addresses.n &&
 		uplinks_open(&d->uplinks, d->loop, &d->conf.coordinator, d->conf.name, d->token,
@@ -171,8 +171,8 @@ static int open_parts(struct daemon *d)
 	if (!d->engine)
 		return -1;
 	resolver_set_servers(engine_resolver(d->engine), &d->conf.name_servers);
-	d->resolver_guard =
-		resolver_guard_new(d->loop, engine_resolver(d->engine), daemon_guarded_cb, d);
+	d->resolver_guard = resolver_guard_new(
+		d->loop, engine_resolver(d->engine), daemon_after_resolver_guard_cb, d);
 	engine_on_late(d->engine, daemon_late_cb, d);
 	d->tracer = tracer_new(d->loop, d->engine, daemon_traced_cb, d);
 	engine_set_proxies(d->engine, &d->conf.proxies);
@@ -208,13 +208,14 @@ static int open_parts(struct daemon *d)
 		.arg = d};
 	if (agent_open(&d->agent, d->loop, &config, &hooks))
 		return -1;
-	struct anchors_hooks self_test = {.judged = daemon_judged_cb,
-		.believed = daemon_believed_cb,
+	struct anchors_hooks self_test = {.judged = daemon_after_anchors_cb,
+		.believed = daemon_is_reliable_cb,
 		.changed = daemon_self_test_cb,
 		.arg = d};
 	d->anchors = anchors_new(d->loop, d->engine, &self_test);
-	struct connectivity_guard_hooks line = {
-		.judged = daemon_line_judged_cb, .changed = daemon_self_test_cb, .arg = d};
+	struct connectivity_guard_hooks line = {.judged = daemon_after_connectivity_guard_cb,
+		.changed = daemon_self_test_cb,
+		.arg = d};
 	d->connectivity_guard = connectivity_guard_new(
 		d->loop, engine_resolver(d->engine), d->conf.state_dir, &line);
 	set_self_test(d);

@@ -17,11 +17,10 @@
 
 #include <inttypes.h>
 
-/* With a larger difference to the coordinator's clock, the dates of certificates cannot be
- * judged. */
+/* If the clock differs more from the coordinator's, the dates of certificates cannot be checked. */
 #define CLOCK_OFF_MS 60000
 
-/* Turns the result into "could not look", which is never a vote. The evidence stays. */
+/* Turns the result into one without a verdict, which is never a vote. The evidence stays. */
 static void discard_vote(struct result *r, enum reason reason, const char *detail)
 {
 	r->verdict = VERDICT_NONE;
@@ -31,7 +30,7 @@ static void discard_vote(struct result *r, enum reason reason, const char *detai
 		r->severity[i] = SEVERITY_NONE;
 }
 
-static bool judged_by_dates(const struct result *r)
+static bool depends_on_dates(const struct result *r)
 {
 	return r->reason == REASON_TLS_EXPIRED || r->reason == REASON_TLS_NOT_YET_VALID ||
 	       r->severity[THRESHOLD_CERTIFICATE] != SEVERITY_NONE;
@@ -44,12 +43,12 @@ void daemon_flush_held(struct daemon *d)
 	anchors_flush(d->anchors);
 }
 
-void daemon_look_for_jump(struct daemon *d)
+void daemon_detect_clock_jump(struct daemon *d)
 {
 	int64_t gap_ms;
 	struct clock_pair at = clock_read_both();
 	enum clock_jump_kind kind =
-		clock_jump_look(&d->clock_jump, at.now_us / 1000, at.wall_us / 1000, &gap_ms);
+		clock_jump_detect(&d->clock_jump, at.now_us / 1000, at.wall_us / 1000, &gap_ms);
 	if (kind == CLOCK_JUMP_NONE)
 		return;
 	log_warning("probe.tilt kind=%s gap_ms=%" PRId64, clock_jump_names[kind], gap_ms);
@@ -64,7 +63,7 @@ static bool ran_across_jump(const struct daemon *d, const struct result *r, int6
 	return now_ms - r->duration_ms < d->clock_jump.jumped_at_ms;
 }
 
-static void judge_clocks(struct daemon *d, struct result *r, int64_t now_ms)
+static void discard_if_clock_fault(struct daemon *d, struct result *r, int64_t now_ms)
 {
 	int64_t offset_ms = agent_clock_offset_ms(d->agent);
 	if (r->verdict == VERDICT_NONE)
@@ -76,20 +75,20 @@ static void judge_clocks(struct daemon *d, struct result *r, int64_t now_ms)
 		else
 			discard_vote(r, REASON_INTERNAL_OVERLOAD,
 				"the probe was frozen during the check");
-	} else if ((offset_ms > CLOCK_OFF_MS || offset_ms < -CLOCK_OFF_MS) && judged_by_dates(r)) {
+	} else if ((offset_ms > CLOCK_OFF_MS || offset_ms < -CLOCK_OFF_MS) && depends_on_dates(r)) {
 		discard_vote(
 			r, REASON_INTERNAL_CLOCK, "the probe's clock is off by more than a minute");
 	}
 }
 
-bool daemon_believed_cb(void *arg, const struct result *r)
+bool daemon_is_reliable_cb(void *arg, const struct result *r)
 {
 	struct daemon *d = arg;
-	daemon_look_for_jump(d);
+	daemon_detect_clock_jump(d);
 	return !ran_across_jump(d, r, clock_now_ms());
 }
 
-void daemon_judged_cb(void *arg, struct result *r, int64_t ended_at_ms, int failed)
+void daemon_after_anchors_cb(void *arg, struct result *r, int64_t ended_at_ms, int failed)
 {
 	static const char *const details[] = {
 		"the probe's self-test fails: too few of its IPv4 anchors respond",
@@ -101,42 +100,42 @@ void daemon_judged_cb(void *arg, struct result *r, int64_t ended_at_ms, int fail
 	agent_add(d->agent, r, ended_at_ms);
 }
 
-void daemon_guarded_cb(
+void daemon_after_resolver_guard_cb(
 	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault)
 {
 	struct daemon *d = arg;
 	if (fault != NULL)
 		discard_vote(r, REASON_INTERNAL_SELF_TEST, fault);
-	connectivity_guard_take(d->connectivity_guard, job, r, ended_at_ms);
+	connectivity_guard_submit(d->connectivity_guard, job, r, ended_at_ms);
 }
 
-void daemon_line_judged_cb(
+void daemon_after_connectivity_guard_cb(
 	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault)
 {
 	struct daemon *d = arg;
 	if (fault != NULL)
 		discard_vote(r, REASON_INTERNAL_SELF_TEST, fault);
-	anchors_take(d->anchors, job, r, ended_at_ms);
+	anchors_submit(d->anchors, job, r, ended_at_ms);
 }
 
 void daemon_self_test_cb(void *arg)
 {
 	struct daemon *d = arg;
-	agent_set_self_test(d->agent, anchors_judge(d->anchors)
-					      ? self_test_sum(anchors_state(d->anchors))
+	agent_set_self_test(d->agent, anchors_suffice(d->anchors)
+					      ? self_test_worst(anchors_state(d->anchors))
 					      : connectivity_guard_state(d->connectivity_guard));
 }
 
 static void done_cb(void *arg, struct job *job, struct result *result)
 {
 	struct daemon *d = arg;
-	daemon_look_for_jump(d);
+	daemon_detect_clock_jump(d);
 	int64_t now_ms = clock_now_ms();
-	judge_clocks(d, result, now_ms);
+	discard_if_clock_fault(d, result, now_ms);
 	if (result->verdict == VERDICT_UP)
 		/* Good results would need twice the space in the store with these certificates. */
 		cert_chain_clear(&result->certificate);
-	resolver_guard_take(d->resolver_guard, job, result, now_ms);
+	resolver_guard_submit(d->resolver_guard, job, result, now_ms);
 	if (d->stopping)
 		daemon_flush_held(d);
 }
@@ -144,7 +143,7 @@ static void done_cb(void *arg, struct job *job, struct result *result)
 void daemon_late_cb(void *arg, const struct job *job, int64_t waited_us)
 {
 	struct daemon *d = arg;
-	if (self_test_sum(anchors_state(d->anchors)) == SELF_FAILED)
+	if (self_test_worst(anchors_state(d->anchors)) == SELF_FAILED)
 		/* This machine's own network is down, so a late check says nothing about the
 		 * target. */
 		return;
@@ -154,10 +153,11 @@ void daemon_late_cb(void *arg, const struct job *job, int64_t waited_us)
 	agent_suspect(d->agent, &s);
 }
 
-static void refuse(struct daemon *d, struct job *job, int64_t round, enum restriction restriction)
+static void report_restriction(
+	struct daemon *d, struct job *job, int64_t round, enum restriction restriction)
 {
 	struct result r;
-	bounds_refuse(&d->conf, &r, job, round, restriction);
+	bounds_forbidden_result(&d->conf, &r, job, round, restriction);
 	agent_add(d->agent, &r, clock_now_ms());
 }
 
@@ -166,12 +166,12 @@ void daemon_run_cb(void *arg, struct job *job, int64_t round)
 	struct daemon *d = arg;
 	enum restriction restriction = job->unsupported != NULL
 					       ? RESTRICTION_NONE /* nothing is contacted */
-					       : bounds_judge(&d->conf, &d->policy, job->monitor);
+					       : bounds_check(&d->conf, &d->policy, job->monitor);
 	if (restriction == RESTRICTION_NONE) {
 		certs_set_clock(engine_certs(d->engine), agent_clock_offset_ms(d->agent));
 		engine_run(d->engine, job, round, done_cb, d);
 	} else {
-		refuse(d, job, round, restriction);
+		report_restriction(d, job, round, restriction);
 	}
 }
 

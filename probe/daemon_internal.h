@@ -23,11 +23,11 @@ struct daemon {
 	char *token;
 	struct enrolment *enrolment; /* NULL: the probe was registered */
 	struct enroller *enroller;
-	bool failed; /* it ends with the status 1 */
+	bool failed; /* the process exits with status 1 */
 	struct loop *loop;
 	struct policy policy;
 	struct engine *engine;
-	struct programs *programs; /* that checks run */
+	struct programs *programs; /* the external programs that checks run */
 	struct schedule *schedule;
 	struct tracer *tracer;
 	/* NULL: the coordinator is on this machine */
@@ -50,12 +50,12 @@ struct daemon {
 /* ---- daemon_checks.c */
 /* Delivers the results that wait for a self-test. */
 void daemon_flush_held(struct daemon *d);
-void daemon_look_for_jump(struct daemon *d);
-bool daemon_believed_cb(void *arg, const struct result *r);
-void daemon_judged_cb(void *arg, struct result *r, int64_t ended_at_ms, int failed);
-void daemon_guarded_cb(
+void daemon_detect_clock_jump(struct daemon *d);
+bool daemon_is_reliable_cb(void *arg, const struct result *r);
+void daemon_after_anchors_cb(void *arg, struct result *r, int64_t ended_at_ms, int failed);
+void daemon_after_resolver_guard_cb(
 	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault);
-void daemon_line_judged_cb(
+void daemon_after_connectivity_guard_cb(
 	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault);
 void daemon_self_test_cb(void *arg);
 void daemon_late_cb(void *arg, const struct job *job, int64_t waited_us);

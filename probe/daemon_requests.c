@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What the agent requests for the coordinator: orders, traces, capabilities, and new pins and addresses. */
+/* Handles the coordinator's requests, which the agent passes on: orders, traces, capabilities, and new pins and addresses. */
 #include "probe/daemon_internal.h"
 
 #include "probe/conf/bounds.h"
@@ -34,7 +34,7 @@
 void daemon_traced_cb(void *arg, struct trace *found)
 {
 	struct daemon *d = arg;
-	agent_tell_trace(d->agent, found);
+	agent_send_trace(d->agent, found);
 }
 
 /*
@@ -99,7 +99,7 @@ static void follow_door(struct daemon *d, const struct strings *announced)
 	if (strings_have(announced, working) || (!is_news && clock_now_ms() < d->move_at_ms))
 		return;
 	d->move_at_ms = clock_now_ms() + MOVE_RETRY_MS;
-	uplinks_look_around(d->uplinks);
+	uplinks_find_active(d->uplinks);
 }
 
 void daemon_orders_cb(void *arg, const struct orders *orders)
@@ -107,7 +107,7 @@ void daemon_orders_cb(void *arg, const struct orders *orders)
 	struct daemon *d = arg;
 	int64_t before = d->schedule ? schedule_count(d->schedule) : 0;
 	if (!d->schedule)
-		return; /* the probe is about to end */
+		return; /* the probe is about to exit */
 	schedule_apply(d->schedule, orders);
 	trace(d, &orders->traces);
 	send_pictures(d, &orders->pictures);
@@ -137,7 +137,7 @@ static bool has_route(int family)
 
 /* Whether targets of this family may be reachable. Networks that the configuration allows may have
  * a route even if there is no default route. */
-static bool reaches(const struct daemon *d, int family)
+static bool may_reach_family(const struct daemon *d, int family)
 {
 	for (size_t i = 0; i < d->policy.n_allow; i++)
 		if (d->policy.allow[i].family == family)
@@ -149,8 +149,8 @@ void daemon_capabilities_cb(void *arg, struct capabilities *out)
 {
 	struct daemon *d = arg;
 	static char *names[PROXIES_MAX], *programs[PROGRAMS_MAX];
-	*out = (struct capabilities){.ipv4 = reaches(d, AF_INET),
-		.ipv6 = reaches(d, AF_INET6),
+	*out = (struct capabilities){.ipv4 = may_reach_family(d, AF_INET),
+		.ipv6 = may_reach_family(d, AF_INET6),
 		.icmp = engine_can_ping(d->engine, AF_INET) || engine_can_ping(d->engine, AF_INET6),
 		.traces =
 			engine_can_ping(d->engine, AF_INET) || engine_can_ping(d->engine, AF_INET6),
@@ -218,5 +218,5 @@ void daemon_response_late_cb(void *arg)
 {
 	struct daemon *d = arg;
 	if (d->uplinks)
-		uplinks_look_around(d->uplinks);
+		uplinks_find_active(d->uplinks);
 }

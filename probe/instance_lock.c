@@ -44,7 +44,7 @@ static bool try_lock(int fd, off_t offset)
 	return false;
 }
 
-int instance_lock_take(const struct probe_conf *conf, const char *token, int wait_ms)
+int instance_lock_acquire(const struct probe_conf *conf, const char *token, int wait_ms)
 {
 	off_t offset = offset_of(conf->name, token);
 	int fd = open(conf->state_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

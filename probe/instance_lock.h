@@ -6,9 +6,9 @@
 #include "probe/conf/conf.h"
 
 /*
- * Takes the lock for the name in CONF and TOKEN, and keeps it until the process ends. Returns -1 after logging why if another
+ * Acquires the lock for the name in CONF and TOKEN, and keeps it until the process ends. Returns -1 after logging why if another
  * process still has it after WAIT_MS. Otherwise returns 0, also if the file system has no locks.
  */
-MUST_CHECK int instance_lock_take(const struct probe_conf *conf, const char *token, int wait_ms);
+MUST_CHECK int instance_lock_acquire(const struct probe_conf *conf, const char *token, int wait_ms);
 
 #endif

@@ -277,7 +277,7 @@ int main(int argc, char **argv)
 		return helper_main(argc, argv);
 	argv = private_args(argc, argv);
 	/* Before `check`, too, whose programs could otherwise find the key in /proc. */
-	bool is_key_wrong = enrolment_take(&o.enrolment, why) == -1;
+	bool is_key_wrong = enrolment_from_environment(&o.enrolment, why) == -1;
 	int status = run_check(argc, argv);
 	if (status == -1)
 		status = parse(argc, argv, &o);

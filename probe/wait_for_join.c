@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-/* Looks once a second for the two files that `join` writes. The token is the last one. A join string
- * in a file is given to `quorate-probe join`, which runs as a process of its own: a coordinator that
- * answers slowly delays no signal and no watchdog. */
+/* Polls once a second for the two files that `join` writes, of which the token is the last. A
+ * join string in a file is passed to `quorate-probe join`, which runs as a separate process, so
+ * that a slow coordinator delays neither signals nor the watchdog. */
 #include "probe/wait_for_join.h"
 
 #include "probe/conf/join_state.h"
@@ -21,7 +21,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define LOOK_MS      1000
+#define POLL_MS      1000
 #define PAUSE_MIN_MS 2000 /* after the first attempt that failed; it doubles each time */
 #define PAUSE_MAX_MS 60000
 
@@ -32,7 +32,7 @@ struct waiting {
 	int64_t pause_ms, again_at_ms;
 	struct probe_conf *conf;
 	struct loop *loop;
-	struct timer look;
+	struct timer poll_timer;
 	struct service service;
 	struct loop_signal on_term, on_int, on_hup;
 	struct log_switch log_switch;
@@ -99,7 +99,7 @@ static void end_join(struct waiting *w)
 		;
 }
 
-static void look_cb(void *arg)
+static void poll_cb(void *arg)
 {
 	struct waiting *w = arg;
 	bool joining = is_joining(w);
@@ -110,7 +110,7 @@ static void look_cb(void *arg)
 	if (!joining && w->join_file && clock_now_ms() >= w->again_at_ms &&
 		!is_missing(w->join_file))
 		start_join(w);
-	timer_set(&w->look, LOOK_MS);
+	timer_set(&w->poll_timer, POLL_MS);
 }
 
 static void stop_cb(void *arg, int signal)
@@ -161,14 +161,14 @@ int wait_for_join_run(const char *path, const char *join_file, struct probe_conf
 	loop_signal_start(&w.on_int, w.loop, SIGINT, stop_cb, &w);
 	loop_signal_start(&w.on_hup, w.loop, SIGHUP, reload_cb, &w);
 	log_switch_start(&w.log_switch, w.loop, &conf->log_level);
-	timer_init(&w.look, w.loop, look_cb, &w);
-	timer_set(&w.look, join_file ? 0 : LOOK_MS);
+	timer_init(&w.poll_timer, w.loop, poll_cb, &w);
+	timer_set(&w.poll_timer, join_file ? 0 : POLL_MS);
 	service_start(&w.service, w.loop, status_cb, &w);
 	loop_run(w.loop);
 	signals_keep();
 	end_join(&w);
 	service_stop(&w.service);
-	timer_clear(&w.look);
+	timer_clear(&w.poll_timer);
 	loop_signal_stop(&w.on_term);
 	loop_signal_stop(&w.on_int);
 	loop_signal_stop(&w.on_hup);

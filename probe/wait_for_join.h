@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* For service managers: a probe that is installed, but has not joined yet, waits instead of
- * ending. */
+/* For service managers: a probe that is installed, but has not joined yet, waits instead of exiting. */
 #ifndef QUORATE_PROBE_WAIT_FOR_JOIN_H
 #define QUORATE_PROBE_WAIT_FOR_JOIN_H
 

@@ -11,7 +11,7 @@
 
 #include "probe/browser/page.h"
 
-/* Sets the end, the detail, the actions and the measures of OUT. */
+/* Sets the end, the detail, the actions and the measurements of OUT. */
 void actions_perform(
 	struct page *page, const struct browser_order *order, struct browser_outcome *out);
 

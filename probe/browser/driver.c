@@ -141,7 +141,7 @@ static CURLcode transfer(struct driver *d, const char *path, const json_t *body)
 	return code;
 }
 
-static void note_refusal(struct driver *d, const json_t *value)
+static void record_command_error(struct driver *d, const json_t *value)
 {
 	static const char *const fatal[] = {"invalid session id", "session not created",
 		"tab crashed", "disconnected", "chrome not reachable"};
@@ -173,7 +173,7 @@ static json_t *post(struct driver *d, const char *path, const json_t *body)
 		buf_text(&d->response.body), d->response.body.size_bytes, JSON_ALLOW_NUL, NULL);
 	json_t *value = json_object_get(response, "value");
 	if (status != 200 || value == NULL) {
-		note_refusal(d, value);
+		record_command_error(d, value);
 		value = NULL;
 	}
 	json_incref(value);

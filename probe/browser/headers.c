@@ -60,7 +60,7 @@ void headers_extension_free(char *directory)
 
 enum priority { PRIORITY_HEADERS = 1, PRIORITY_NO_HEADERS, PRIORITY_BLOCK };
 
-/* Takes the action and the condition. Without a list of types, a rule would not apply to the main frame. */
+/* Takes ownership of ACTION and CONDITION. Without a list of types, a rule would not apply to the main frame. */
 static void add_rule(json_t *rules, enum priority priority, json_t *action, json_t *condition)
 {
 	json_object_set_new(condition, "resourceTypes",

@@ -100,7 +100,7 @@ static bool has_interface(unsigned loopback)
 	return has;
 }
 
-static void carry_out(const struct browser_order *order)
+static void run_order(const struct browser_order *order)
 {
 	struct program p = {.order = order, .loop = loop_new()};
 	/* systemd ignores PrivateNetwork= where it cannot create a namespace. The proxy setting alone would then be
@@ -162,7 +162,7 @@ int main(int argc, char **argv)
 			"quorate-browser %s cannot read the order, and may need an update: %s: %s",
 			version_of_build, problems.item[0].path, problems.item[0].message);
 	else if (m.type == BROWSER_ORDER)
-		carry_out(&m.order);
+		run_order(&m.order);
 	browser_message_clear(&m);
 	return 0;
 }

@@ -17,8 +17,8 @@ __asm__(".pushsection .rodata\n"
 	".popsection");
 extern const char page_script[] __attribute__((visibility("hidden")));
 
-/* Returns a copy of the text at PATH in TAKE, or NULL. */
-static char *take_text(json_t *take, const char *path)
+/* Returns a copy of the string at PATH in TAKE, or NULL. Releases TAKE. */
+static char *extract_text(json_t *take, const char *path)
 {
 	char *text = mem_strdup(json_string_value(value_at(take, path)));
 	json_decref(take);
@@ -35,7 +35,7 @@ static void set_window(struct page *p, int width, int height, double scale)
 /* Sites can recognize the probe as they do for other checks. An override without metadata would turn the client hints off. */
 static void set_user_agent(struct page *p)
 {
-	char *own = take_text(
+	char *own = extract_text(
 		driver_devtools(p->driver, "Browser.getVersion", json_object()), "userAgent");
 	if (own != NULL)
 		json_decref(driver_devtools(p->driver, "Emulation.setUserAgentOverride",
@@ -49,7 +49,7 @@ static void set_user_agent(struct page *p)
 int page_init(struct page *p, struct driver *driver, const char *target)
 {
 	*p = (struct page){.driver = driver};
-	p->frame = take_text(
+	p->frame = extract_text(
 		driver_devtools(driver, "Page.getFrameTree", json_object()), "frameTree.frame.id");
 	requests_init(&p->requests, p->frame, target);
 	if (p->frame == NULL)
@@ -120,7 +120,7 @@ const char *page_origin(struct page *p)
 		json_pack("{ss ss}", "frameId", p->frame, "worldName", "quorate"));
 	forget_document(p);
 	if (world != NULL)
-		p->methods = take_text(
+		p->methods = extract_text(
 			driver_devtools(p->driver, "Runtime.evaluate",
 				json_pack("{ss sO?}", "expression", page_script, "contextId",
 					json_object_get(world, "executionContextId"))),
@@ -128,9 +128,9 @@ const char *page_origin(struct page *p)
 	json_decref(world);
 	/* No script can replace location.origin. */
 	if (p->methods != NULL)
-		p->origin =
-			take_text(call(p, "function () { return location.origin; }", json_array()),
-				"result.value");
+		p->origin = extract_text(
+			call(p, "function () { return location.origin; }", json_array()),
+			"result.value");
 	return p->origin;
 }
 
@@ -161,7 +161,7 @@ void page_click(struct page *p, int64_t x, int64_t y)
 			moves)));
 }
 
-/* ---- the measures */
+/* ---- measurements */
 
 static int64_t time_us(const json_t *measures, const char *name)
 {

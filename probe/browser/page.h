@@ -35,7 +35,7 @@ const char *page_origin(struct page *p);
 /* Calls METHOD with the array TAKE as its arguments. Returns its result; NULL: try again later. */
 json_t *page_call(struct page *p, const char *method, json_t *take);
 void page_click(struct page *p, int64_t x, int64_t y);
-/* Sets the measures of OUT to those of the present document. */
+/* Sets the performance measurements in OUT to those of the current document. */
 void page_measure(struct page *p, struct browser_outcome *out);
 /* Returns a JPEG of at most PICTURE_MAX_BYTES, which the caller frees; or NULL. */
 void *page_picture(struct page *p, size_t *size_bytes);

@@ -25,7 +25,7 @@ struct side {
 	unsigned char bytes[BUFFER_BYTES];
 };
 
-enum tunnel_state { TUNNEL_GREETING, TUNNEL_REQUEST, TUNNEL_ASKED, TUNNEL_OPEN };
+enum tunnel_state { TUNNEL_GREETING, TUNNEL_REQUEST, TUNNEL_CONNECTING, TUNNEL_OPEN };
 
 struct tunnel {
 	struct relay *relay;
@@ -78,16 +78,16 @@ static bool reply(struct tunnel *t, const char *bytes, size_t size_bytes)
 	return send(t->browser.fd, bytes, size_bytes, MSG_NOSIGNAL) == (ssize_t)size_bytes;
 }
 
-static bool ask_probe(struct tunnel *t, char *host, int port)
+static bool request_connection(struct tunnel *t, char *host, int port)
 {
 	struct browser_message m = {.type = BROWSER_CONNECT, .connect = {t->id, host, port}};
-	t->state = TUNNEL_ASKED;
+	t->state = TUNNEL_CONNECTING;
 	loop_fd_set(&t->browser.watch, 0);
 	return browser_message_send(t->relay->probe_fd, &m, -1) == 0;
 }
 
 /* Returns whether the tunnel goes on. A client waits for each reply, so nothing may follow its messages. */
-static bool shake_hands(struct tunnel *t)
+static bool continue_handshake(struct tunnel *t)
 {
 	struct side *s = &t->browser;
 	char host[SOCKS_HOST_SIZE];
@@ -103,7 +103,7 @@ static bool shake_hands(struct tunnel *t)
 		return length == 0;
 	s->end = 0;
 	if (t->state == TUNNEL_REQUEST)
-		return ask_probe(t, host, port);
+		return request_connection(t, host, port);
 	t->state = TUNNEL_REQUEST;
 	return reply(t, SOCKS_WELCOME, sizeof(SOCKS_WELCOME) - 1);
 }
@@ -152,7 +152,7 @@ static bool copy_both(struct tunnel *t)
 static void on_ready(void *arg, int fd UNUSED, int what UNUSED)
 {
 	struct tunnel *t = arg;
-	if (!(t->state == TUNNEL_OPEN ? copy_both(t) : shake_hands(t)))
+	if (!(t->state == TUNNEL_OPEN ? copy_both(t) : continue_handshake(t)))
 		tunnel_free(t);
 }
 
@@ -160,7 +160,7 @@ void relay_connected(struct relay *relay, int64_t id, int take_fd)
 {
 	struct tunnel *t;
 	DL_SEARCH_SCALAR(relay->tunnels, t, id, id);
-	if (t == NULL || t->state != TUNNEL_ASKED) {
+	if (t == NULL || t->state != TUNNEL_CONNECTING) {
 		if (take_fd != -1)
 			close(take_fd);
 		return;

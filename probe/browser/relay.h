@@ -15,7 +15,7 @@ struct relay;
 struct relay *relay_new(struct loop *loop, int probe_fd);
 void relay_free(struct relay *relay);
 int relay_port(const struct relay *relay);
-/* Takes the probe's response to the request ID. TAKE_FD is -1 if the probe has refused it. */
+/* Handles the probe's response to the request ID. Takes ownership of TAKE_FD, which is -1 if the probe has rejected the request. */
 void relay_connected(struct relay *relay, int64_t id, int take_fd);
 
 #endif

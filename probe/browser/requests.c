@@ -178,7 +178,7 @@ static void fail(struct requests *r, const json_t *request, const char *error)
 }
 
 /* Requests of a page that was left do not always get a last event. */
-static void keep_only(struct requests *r, const char *loader)
+static void drop_other_loaders(struct requests *r, const char *loader)
 {
 	const char *id;
 	json_t *request;
@@ -196,7 +196,8 @@ static const char *error_of(const json_t *params)
 }
 
 /* Returns whether REQUEST is over. */
-static bool go_on(struct requests *r, json_t *request, const char *method, const json_t *params)
+static bool update_request(
+	struct requests *r, json_t *request, const char *method, const json_t *params)
 {
 	if (text_same(method, "Network.responseReceived") ||
 		text_same(method, "Network.webSocketHandshakeResponseReceived"))
@@ -223,8 +224,8 @@ void requests_note(struct requests *r, const json_t *event)
 		begin(r, id, params, true);
 	else if (text_same(method, "Page.frameNavigated") &&
 		 text_same(value_text(params, "frame.id", ""), r->frame))
-		keep_only(r, value_text(params, "frame.loaderId", ""));
-	else if (request != NULL && go_on(r, request, method, params)) {
+		drop_other_loaders(r, value_text(params, "frame.loaderId", ""));
+	else if (request != NULL && update_request(r, request, method, params)) {
 		r->own_events += member_is_true(request, "own");
 		json_object_del(r->in_flight, id);
 	}

@@ -13,19 +13,19 @@ struct requests {
 	int64_t events;    /* grows with any activity */
 	struct browser_request
 		document; /* the last one of the main frame that had a response or an error */
-	const struct challenge *challenge; /* that `document` is; may be NULL */
-	char *url;                         /* that the main frame has last requested, whole */
+	const struct challenge *challenge; /* the firewall challenge in `document`; may be NULL */
+	char *url;                         /* the full URL that the main frame has last requested */
 	bool downgraded;  /* the main frame has gone from https to http since requests_open() */
 	const char *site; /* the target's URL, borrowed */
 	int64_t own_events; /* grows when a request that requests_own_in_flight() counts begins or ends */
 	struct browser_request failures[FAILED_REQUESTS_MAX];
 	int weights
-		[FAILED_REQUESTS_MAX]; /* of the failures, which are sorted by it and then by time */
+		[FAILED_REQUESTS_MAX]; /* of the failures, which are sorted by weight and then by time */
 	size_t n_failures;
 };
 
 void requests_init(struct requests *r, const char *frame, const char *site);
-/* Announces that the main frame is sent to URL. A #fragment may leave it on its document, so then all else stays true. */
+/* Records that the main frame navigates to URL. With a #fragment it may stay on its document, so the other state is then kept. */
 void requests_open(struct requests *r, const char *url);
 void requests_clear(struct requests *r);
 /* EVENT has the members "method" and "params". */
@@ -39,7 +39,7 @@ size_t requests_own_in_flight(const struct requests *r);
 const char *requests_next_document(const struct requests *r);
 /* Adds the requests that still wait for a response to the failures. */
 void requests_give_up(struct requests *r);
-/* Returns URL as an outcome may have it. The caller frees it. */
+/* Returns URL without its confidential parts, for an outcome. The caller frees it. */
 char *requests_shown_url(const char *url);
 
 #endif

@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-/* The probe's limits include the start of this program and the way of a message. */
+/* The probe's limits include the start of this program and the delivery of a message. */
 #define START_MS    (BROWSER_START_MS - 5000)
 #define EVIDENCE_MS (BROWSER_AFTERMATH_MS / 3)
 #define PICTURE_MS  (BROWSER_AFTERMATH_MS - 1000)

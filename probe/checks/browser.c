@@ -3,7 +3,7 @@
  * browser: opens a page in Chromium, and performs the monitor's steps. The browser runs in quorate-browser, another
  * program under another user. This file waits for a turn, and exchanges the messages of proto/browser/message.h.
  *
- * The monitor's timeout begins when the browser is ready. Whatever goes wrong before that is no vote.
+ * The monitor's timeout begins when the browser is ready. A failure before that is not a vote.
  */
 #include "probe/checks/browser_judge.h"
 #include "probe/checks/browser_order.h"
@@ -20,7 +20,7 @@ enum browser_phase {
 	PHASE_WAITING, /* for its turn */
 	PHASE_STARTING,
 	PHASE_VISITING,
-	PHASE_ENDING /* the outcome is there; a picture may follow, and the browser exits */
+	PHASE_ENDING /* the outcome has arrived; a picture may follow, and the browser exits */
 };
 
 struct browser_check {
@@ -36,8 +36,8 @@ struct browser_check {
 
 /* ---- messages */
 
-/* Returns whether M, which may be taken, was expected. */
-static bool take_message(struct browser_check *b, struct browser_message *m)
+/* Returns whether M was expected. May take ownership of its content. */
+static bool handle_browser_message(struct browser_check *b, struct browser_message *m)
 {
 	struct check *check = b->check;
 	if (m->type == BROWSER_CONNECT) {
@@ -90,7 +90,7 @@ static void on_readable(void *arg, int fd, int what UNUSED)
 		check_end(b->check, REASON_INTERNAL_BROWSER,
 			"quorate-browser has sent an invalid message: %s %s", problems.item[0].path,
 			problems.item[0].message);
-	else if (receipt == RECEIPT_MESSAGE && !take_message(b, &m))
+	else if (receipt == RECEIPT_MESSAGE && !handle_browser_message(b, &m))
 		check_end(b->check, REASON_INTERNAL_BROWSER,
 			"quorate-browser has sent a message out of order");
 	browser_message_clear(&m);
@@ -127,7 +127,7 @@ static void send_order(struct browser_check *b, const struct browsers *browsers)
 	browser_message_clear(&order);
 }
 
-/* The turn has come. */
+/* Called when it is this check's turn to use a browser. */
 static void browser_wake(struct check *check)
 {
 	struct browser_check *b = check->state;
@@ -169,7 +169,7 @@ static void browser_stop(struct check *check)
 	browsers_leave(engine_browsers(check->engine), &b->turn);
 }
 
-/* quorate-browser reports a page that is too slow by itself. Its silence says nothing about the target. */
+/* quorate-browser itself reports a page that is too slow. So a timeout here says nothing about the target. */
 static enum reason browser_expired(struct check *check)
 {
 	struct browser_check *b = check->state;

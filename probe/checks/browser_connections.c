@@ -15,10 +15,10 @@
 struct browser_connection {
 	struct browser_connections *all;
 	struct browser_connection *older;
-	int64_t id, asked_at_us;
+	int64_t id, requested_at_us;
 	char *host;
 	int port;
-	struct connect *connect; /* NULL: it was refused by its name */
+	struct connect *connect; /* NULL: its host name was rejected */
 	bool is_over;
 	enum reason reason;
 	char *detail;
@@ -53,7 +53,7 @@ static void on_connected(void *arg, int fd)
 	if (all->address == NULL && browser_is_own_host(all->check->monitor, c->host)) {
 		all->address = mem_strdup(c->connect->connector.at);
 		all->resolve_us =
-			c->connect->connector.race.attempt[0]->began_at_us - c->asked_at_us;
+			c->connect->connector.race.attempt[0]->began_at_us - c->requested_at_us;
 		all->connect_us = all->check->result.phases.connect_us;
 	}
 	respond(all, c->id, fd);
@@ -85,14 +85,14 @@ static struct browser_connection *add(
 	*c = (struct browser_connection){.all = all,
 		.older = all->newest,
 		.id = request->id,
-		.asked_at_us = clock_now_us(),
+		.requested_at_us = clock_now_us(),
 		.host = mem_strdup(request->host),
 		.port = (int)request->port};
 	return all->newest = c;
 }
 
-static void refuse(struct browser_connections *all, const struct browser_connect *request,
-	enum reason reason, const char *detail)
+static void reject_connection(struct browser_connections *all,
+	const struct browser_connect *request, enum reason reason, const char *detail)
 {
 	const struct browser_connection *last = find(all, request->host, (int)request->port);
 	if ((last != NULL && last->reason == reason) || all->n_refused == BROWSER_CONNECTIONS_MAX) {
@@ -113,9 +113,10 @@ void browser_connections_open(
 		!strings_have(&m->request->hosts, host)) {
 		respond(all, request->id, -1);
 	} else if (!browser_allows_host(m, host)) {
-		refuse(all, request, REASON_HTTP_REDIRECT_FOREIGN, "not in request.hosts");
+		reject_connection(
+			all, request, REASON_HTTP_REDIRECT_FOREIGN, "not in request.hosts");
 	} else if (all->n_tried == BROWSER_CONNECTIONS_MAX) {
-		refuse(all, request, REASON_INTERNAL_POLICY,
+		reject_connection(all, request, REASON_INTERNAL_POLICY,
 			"the check has reached its limit of connections");
 	} else {
 		struct browser_connection *c = add(all, request);

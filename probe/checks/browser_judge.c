@@ -72,7 +72,7 @@ static int64_t add_steps(struct check *check, const struct browser_outcome *o)
 	return sum_us;
 }
 
-/* Returns a failure of the probe's own that has hit a request, or REASON_OK. */
+/* Returns a failure of the probe itself that has affected a request, or REASON_OK. */
 static enum reason add_failed_requests(
 	const struct browser_connections *all, const struct browser_outcome *o)
 {
@@ -97,7 +97,8 @@ static enum reason add_failed_requests(
 
 /* ---- success */
 
-static void judge_times(struct check *check, const struct browser_outcome *o, int64_t took_us)
+static void evaluate_step_times(
+	struct check *check, const struct browser_outcome *o, int64_t took_us)
 {
 	const struct step_facts *facts = check->result.steps.item;
 	char what[JOURNEY_NAME_MAX_BYTES + 16];
@@ -114,7 +115,7 @@ static void judge_times(struct check *check, const struct browser_outcome *o, in
 }
 
 /* Returns "; Uncaught ..." or "". The caller frees it. */
-static char *exception_words(const struct browser_outcome *o)
+static char *exception_suffix(const struct browser_outcome *o)
 {
 	char *text = clean(o->exception, FAILED_ERROR_MAX_BYTES);
 	char *words = text != NULL ? mem_printf("; %s", text) : mem_strdup("");
@@ -129,7 +130,7 @@ static void succeed(struct check *check, const struct browser_outcome *o, int64_
 	size_t steps = check->monitor->steps.n, failed = o->failures.n, skipped = 0;
 	char done[96] = "the page has loaded", requests[48] = "";
 	if (!o->busy)
-		judge_times(check, o, took_us);
+		evaluate_step_times(check, o, took_us);
 	for (size_t i = 1; i < o->actions.n && i <= steps; i++)
 		skipped += action[i].skipped;
 	if (skipped > 0)
@@ -248,7 +249,7 @@ void browser_judge(const struct browser_connections *all, const struct browser_o
 	/* The picture and the browser's exit are not the target's time. */
 	if (took_us > 0 && check->started_at_us + took_us < clock_now_us())
 		check->ended_at_us = check->started_at_us + took_us;
-	char *exception = exception_words(o);
+	char *exception = exception_suffix(o);
 	if (o->end == BROWSER_END_DONE)
 		succeed(check, o, took_us, exception);
 	else

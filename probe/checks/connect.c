@@ -49,8 +49,8 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *f
 	found_addresses(c, reason, found);
 }
 
-/* Begins to connect if the host needs no lookup. Returns whether that is so. */
-static bool take_literal(struct connect *c)
+/* Begins to connect if the host needs no lookup. Returns whether it did. */
+static bool connect_without_lookup(struct connect *c)
 {
 	struct addresses found;
 	if (!check_pinned(c->check, c->host, &found) && !net_parse_literal(c->host, &found.item[0]))
@@ -73,7 +73,7 @@ void connect_start(struct connect *c, struct check *check, const char *host, int
 	c->arg = arg;
 	memccpy(c->host, host, '\0', sizeof(c->host) - 1);
 	c->port = port;
-	if (take_literal(c))
+	if (connect_without_lookup(c))
 		return;
 	check_trace_lookup(check, c->host);
 	c->query = resolver_find_within(engine_resolver(check->engine), c->host, check->family,

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * dns: checks what a name server answers. The server is the one that the monitor names, to which
+ * dns: checks the response of a name server. The server is the one that the monitor names, to which
  * the address policy applies as to any target, or the machine's own one (resolv.conf), which is
  * used for each look-up anyway.
  *
- * The addresses of a server take part in a race (probe/engine/race.h), which the first valid response wins. A question over
- * UDP is repeated until there is an answer. A truncated answer is requested again over TCP, and a server that
- * cannot handle EDNS is asked without it (RFC 6891, section 6.2.2). Each address has a connected
+ * The addresses of a server take part in a race (probe/engine/race.h), which the first valid response wins. A query over UDP is repeated until there is a response. A truncated response is requested again over TCP, and a server that
+ * cannot handle EDNS is queried without it (RFC 6891, section 6.2.2). Each address has a connected
  * socket, whose port the kernel chooses, so packets from others do not reach it, and a random id.
- * Packets that do not answer the question are counted and ignored.
+ * Packets that do not match the query are counted and ignored.
  *
  * DNS over TLS is DNS over TCP with dns_tls.c in between. DNS over HTTPS is left to dns_https.c.
  */
@@ -36,10 +35,16 @@
 
 #define REPEAT_FIRST_MS 1500 /* doubled each time; less if the time is short */
 #define TRIES           3    /* for each address, over UDP */
-#define DATAGRAMS_MAX   16   /* so many are read in one turn of the loop */
+#define DATAGRAMS_MAX   16   /* the most that are read in one turn of the loop */
 #define TCP_MAX_BYTES   (2 + 65535)
 
-enum way { WAY_NONE, WAY_UDP, WAY_TCP_CONNECT, WAY_HANDSHAKE, WAY_TCP };
+enum dns_stage {
+	DNS_STAGE_NONE,
+	DNS_STAGE_UDP,
+	DNS_STAGE_CONNECT,
+	DNS_STAGE_HANDSHAKE,
+	DNS_STAGE_TCP
+};
 
 struct dns_state {
 	struct dns_question question;
@@ -48,30 +53,30 @@ struct dns_state {
 	struct race race;
 };
 
-/* The conversation with one address. */
+/* The query to one address. */
 struct dns_attempt {
 	struct race_attempt base;
 	struct check *check;
 	struct dns_question question;
 	struct dns_tls *tls; /* of the open socket; NULL: it has no TLS */
-	enum way way;
+	enum dns_stage stage;
 	int fd; /* -1: there is none */
 	struct loop_fd watch;
 	struct timer repeat;
 	int64_t began_at_us, repeat_ms;
 	int64_t connect_us, tls_us; /* its phases; UNSET: not completed */
 	int tries;
-	int foreign;                            /* number of answers to other questions */
-	bool truncated;                         /* the answer over UDP was truncated */
+	int foreign;                            /* number of responses to other queries */
+	bool truncated;                         /* the response over UDP was truncated */
 	unsigned char query[2 + DNS_QUERY_MAX]; /* begins with its length, which only TCP needs */
 	size_t query_bytes, sent_bytes;         /* both include the length */
 	struct buf in;                          /* for TCP */
 };
 
-static void ask_udp(struct dns_attempt *s);
-static void ask_tcp(struct dns_attempt *s);
+static void query_over_udp(struct dns_attempt *s);
+static void query_over_tcp(struct dns_attempt *s);
 
-static void hang_up(struct dns_attempt *s)
+static void close_attempt_socket(struct dns_attempt *s)
 {
 	timer_stop(&s->repeat);
 	dns_tls_free(s->tls);
@@ -81,7 +86,7 @@ static void hang_up(struct dns_attempt *s)
 		close(s->fd);
 	}
 	s->fd = -1;
-	s->way = WAY_NONE;
+	s->stage = DNS_STAGE_NONE;
 }
 
 static void keep_phases(const struct dns_attempt *s)
@@ -92,11 +97,11 @@ static void keep_phases(const struct dns_attempt *s)
 
 /* ---- failures of one address */
 
-/* Translates REASON, a failure on the way to the server, which BY has reported. The caller frees *DETAIL. */
-static enum reason explain_way(
+/* Translates REASON, a network failure, which BY has reported. The caller frees *DETAIL. */
+static enum reason explain_network_failure(
 	const struct dns_attempt *s, enum reason reason, const char *by, char **detail)
 {
-	bool udp = s->way == WAY_UDP;
+	bool udp = s->stage == DNS_STAGE_UDP;
 	if (udp && reason == REASON_TCP_REFUSED)
 		reason = REASON_DNS_UNREACHABLE;
 	else if (udp && reason_class(reason) == REASON_CLASS_DOWN &&
@@ -111,35 +116,35 @@ static enum reason explain_way(
 									 : reason;
 }
 
-static void failed_way(struct dns_attempt *s, enum reason reason, const char *by)
+static void fail_with_reason(struct dns_attempt *s, enum reason reason, const char *by)
 {
 	char *detail;
-	reason = explain_way(s, reason, by, &detail);
+	reason = explain_network_failure(s, reason, by, &detail);
 	race_fail(&s->base, reason, detail);
 }
 
-static void failed_with(struct dns_attempt *s, int error)
+static void fail_with_errno(struct dns_attempt *s, int error)
 {
 	char by[NET_ADDRESS_SIZE];
 	enum reason reason;
 	if (s->fd != -1 && net_read_icmp_error(s->fd, &reason, by)) {
-		/* Over UDP this is all that a host says if no program uses the port. */
+		/* Over UDP, this ICMP error is all that a host sends if no program listens on the port. */
 		if (error == ECONNREFUSED)
 			reason = REASON_TCP_REFUSED;
-		failed_way(s, reason, error == ECONNREFUSED ? NULL : by);
+		fail_with_reason(s, reason, error == ECONNREFUSED ? NULL : by);
 	} else {
-		failed_way(s, net_reason(error, s->base.to), NULL);
+		fail_with_reason(s, net_reason(error, s->base.to), NULL);
 	}
 }
 
 static enum reason explain_silence(struct race_attempt *base, char **detail)
 {
 	const struct dns_attempt *s = (const struct dns_attempt *)base;
-	if (s->way != WAY_UDP)
-		return explain_way(s,
-			s->way == WAY_TCP_CONNECT ? REASON_TCP_TIMEOUT
-			: s->way == WAY_HANDSHAKE ? REASON_TLS_TIMEOUT
-						  : REASON_DNS_TIMEOUT,
+	if (s->stage != DNS_STAGE_UDP)
+		return explain_network_failure(s,
+			s->stage == DNS_STAGE_CONNECT     ? REASON_TCP_TIMEOUT
+			: s->stage == DNS_STAGE_HANDSHAKE ? REASON_TLS_TIMEOUT
+							  : REASON_DNS_TIMEOUT,
 			NULL, detail);
 	if (s->foreign > 0) {
 		*detail = mem_printf("%s responded %d time%s, but never to this query", base->at,
@@ -156,32 +161,32 @@ static void on_lost(struct race_attempt *base)
 	check_end(base->race->check, base->reason, "%s", base->detail);
 }
 
-/* ---- answers */
+/* ---- responses */
 
-static void answered(struct dns_attempt *s, const struct dns_answer *a)
+static void complete_query(struct dns_attempt *s, const struct dns_answer *a)
 {
 	struct check *check = s->check;
-	const char *transport = dns_transport_names[s->way == WAY_UDP ? TRANSPORT_UDP
-						    : s->tls != NULL  ? TRANSPORT_TLS
-								      : TRANSPORT_TCP];
+	const char *transport = dns_transport_names[s->stage == DNS_STAGE_UDP ? TRANSPORT_UDP
+						    : s->tls != NULL          ? TRANSPORT_TLS
+									      : TRANSPORT_TCP];
 	check->result.phases.first_byte_us = clock_now_us() - s->began_at_us;
 	check_trace(check, "%s answers over %s", s->base.at, transport);
 	race_win(&s->base);
 	keep_phases(s);
 	mem_set(&check->result.dns.transport, transport);
 	if (s->tls != NULL)
-		dns_tls_judge(s->tls);
-	hang_up(s);
+		dns_tls_keep_certificate(s->tls);
+	close_attempt_socket(s);
 	check_judge_response(check, clock_now_us() - check->started_at_us, true, SAY_THE_ANSWER);
 	dns_judge(check, &s->question, a, s->base.at);
 }
 
-/* Reads an answer. Returns false when it belongs to another question, and the check has to wait. */
-static bool take_answer(struct dns_attempt *s, const void *data, size_t size_bytes)
+/* Handles a response. Returns false if it belongs to another query, so that the check keeps waiting. */
+static bool handle_dns_response(struct dns_attempt *s, const void *data, size_t size_bytes)
 {
 	struct dns_answer a;
 	const char *why;
-	bool udp = s->way == WAY_UDP, used = true;
+	bool udp = s->stage == DNS_STAGE_UDP, used = true;
 	enum dns_parsed parsed = dns_answer_parse(&s->question, data, size_bytes, &a, &why);
 	if (parsed == DNS_PARSED && a.tc && !udp) {
 		parsed = DNS_BAD;
@@ -198,16 +203,16 @@ static bool take_answer(struct dns_attempt *s, const void *data, size_t size_byt
 		check_trace(
 			s->check, "the response of %s is truncated: retrying over TCP", s->base.at);
 		s->truncated = true;
-		ask_tcp(s);
+		query_over_tcp(s);
 	} else if ((a.rcode == 1 || a.rcode == 4) && s->question.edns && !a.edns) {
 		check_trace(s->check, "%s does not support EDNS: retrying without it", s->base.at);
 		s->question.edns = false;
 		if (udp)
-			ask_udp(s);
+			query_over_udp(s);
 		else
-			ask_tcp(s);
+			query_over_tcp(s);
 	} else {
-		answered(s, &a);
+		complete_query(s, &a);
 	}
 	dns_answer_clear(&a);
 	return used;
@@ -224,23 +229,23 @@ static void on_datagram(void *arg, int fd, int what UNUSED)
 		if (n == -1 && (errno == EAGAIN || errno == EINTR))
 			return;
 		if (n == -1) {
-			failed_with(s, errno);
+			fail_with_errno(s, errno);
 			return;
 		}
-		if (take_answer(s, data, (size_t)n))
+		if (handle_dns_response(s, data, (size_t)n))
 			return; /* the socket was closed */
 	}
 }
 
-static void send_question(void *arg)
+static void send_udp_query(void *arg)
 {
 	struct dns_attempt *s = arg;
-	if (s->check->ended || s->way != WAY_UDP)
+	if (s->check->ended || s->stage != DNS_STAGE_UDP)
 		return;
 	s->tries++;
 	check_trace(s->check, "querying %s over UDP", s->base.at);
 	if (send(s->fd, s->query + 2, s->query_bytes - 2, MSG_NOSIGNAL) == -1 && errno != EAGAIN) {
-		failed_with(s, errno);
+		fail_with_errno(s, errno);
 		return;
 	}
 	if (s->tries < TRIES)
@@ -252,8 +257,8 @@ static void send_question(void *arg)
 static int open_socket(struct dns_attempt *s, int type, void (*ready)(void *arg, int fd, int what))
 {
 	const struct sockaddr *to = s->base.to;
-	hang_up(s);
-	s->way = type == SOCK_DGRAM ? WAY_UDP : WAY_TCP_CONNECT;
+	close_attempt_socket(s);
+	s->stage = type == SOCK_DGRAM ? DNS_STAGE_UDP : DNS_STAGE_CONNECT;
 	s->question.id = (uint16_t)rand_below(65536);
 	size_t n = dns_question_write(&s->question, s->query + 2);
 	ensure(n > 0);
@@ -263,7 +268,7 @@ static int open_socket(struct dns_attempt *s, int type, void (*ready)(void *arg,
 	s->sent_bytes = 0;
 	s->fd = socket(to->sa_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (s->fd == -1) {
-		failed_with(s, errno);
+		fail_with_errno(s, errno);
 		return -1;
 	}
 	net_want_icmp_errors(s->fd, to->sa_family);
@@ -278,11 +283,11 @@ static int open_socket(struct dns_attempt *s, int type, void (*ready)(void *arg,
 		return -1;
 	if (connect(s->fd, to, net_length(to)) == 0 || errno == EINPROGRESS)
 		return 0;
-	failed_with(s, errno);
+	fail_with_errno(s, errno);
 	return -1;
 }
 
-static void ask_udp(struct dns_attempt *s)
+static void query_over_udp(struct dns_attempt *s)
 {
 	int64_t left_ms = check_left_us(s->check) / 1000;
 	s->tries = s->foreign = 0;
@@ -290,12 +295,12 @@ static void ask_udp(struct dns_attempt *s)
 	if (open_socket(s, SOCK_DGRAM, on_datagram) != 0)
 		return;
 	loop_fd_set(&s->watch, WATCH_READ);
-	send_question(s);
+	send_udp_query(s);
 }
 
 /* ---- TCP */
 
-static void read_answer(struct dns_attempt *s)
+static void read_tcp_response(struct dns_attempt *s)
 {
 	char data[DNS_TLS_READ_BYTES];
 	ssize_t n = s->tls != NULL ? dns_tls_read(s->tls, data, sizeof(data))
@@ -303,11 +308,11 @@ static void read_answer(struct dns_attempt *s)
 	if (n == -1 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (n == -1) {
-		failed_with(s, errno);
+		fail_with_errno(s, errno);
 		return;
 	}
 	if (n == 0) {
-		failed_way(s, REASON_TCP_CLOSED_EARLY, NULL);
+		fail_with_reason(s, REASON_TCP_CLOSED_EARLY, NULL);
 		return;
 	}
 	size_t room = TCP_MAX_BYTES - s->in.size_bytes;
@@ -315,17 +320,17 @@ static void read_answer(struct dns_attempt *s)
 	const unsigned char *h = (const unsigned char *)s->in.data;
 	size_t wanted = s->in.size_bytes >= 2 ? (size_t)(h[0] << 8 | h[1]) : TCP_MAX_BYTES;
 	if (s->in.size_bytes >= 2 + wanted)
-		(void)take_answer(s, h + 2, wanted);
+		(void)handle_dns_response(s, h + 2, wanted);
 }
 
-static void write_question(struct dns_attempt *s)
+static void write_tcp_query(struct dns_attempt *s)
 {
 	const unsigned char *rest = s->query + s->sent_bytes;
 	size_t left = s->query_bytes - s->sent_bytes;
 	ssize_t n = s->tls != NULL ? dns_tls_write(s->tls, rest, left)
 				   : send(s->fd, rest, left, MSG_NOSIGNAL);
 	if (n == -1 && errno != EAGAIN && errno != EINTR) {
-		failed_with(s, errno);
+		fail_with_errno(s, errno);
 		return;
 	}
 	s->sent_bytes += n > 0 ? (size_t)n : 0;
@@ -334,10 +339,10 @@ static void write_question(struct dns_attempt *s)
 }
 
 /* Returns how long the present phase took, and begins the phase NEXT. */
-static int64_t next_phase(struct dns_attempt *s, enum way next)
+static int64_t next_phase(struct dns_attempt *s, enum dns_stage next)
 {
 	int64_t began_at_us = s->began_at_us;
-	s->way = next;
+	s->stage = next;
 	s->began_at_us = clock_now_us();
 	return s->began_at_us - began_at_us;
 }
@@ -345,10 +350,10 @@ static int64_t next_phase(struct dns_attempt *s, enum way next)
 static void handshake(struct dns_attempt *s)
 {
 	if (dns_tls_handshake(s->tls) == 1) {
-		s->tls_us = next_phase(s, WAY_TCP);
-		write_question(s);
+		s->tls_us = next_phase(s, DNS_STAGE_TCP);
+		write_tcp_query(s);
 	} else if (errno != EAGAIN) {
-		failed_with(s, errno);
+		fail_with_errno(s, errno);
 	}
 }
 
@@ -361,13 +366,13 @@ static void connected(struct dns_attempt *s)
 	if (getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &error, &n) == -1)
 		error = errno;
 	if (error != 0) {
-		failed_with(s, error);
+		fail_with_errno(s, error);
 		return;
 	}
-	s->connect_us = next_phase(s, tls ? WAY_HANDSHAKE : WAY_TCP);
+	s->connect_us = next_phase(s, tls ? DNS_STAGE_HANDSHAKE : DNS_STAGE_TCP);
 	race_hold(&s->base);
 	if (!tls) {
-		write_question(s);
+		write_tcp_query(s);
 		return;
 	}
 	/* Otherwise the query would wait for the acknowledgement of the handshake's last message. */
@@ -385,17 +390,17 @@ static void on_stream(void *arg, int fd UNUSED, int what UNUSED)
 	/* A failure of TLS ends the check at once. */
 	mem_set(&s->check->result.address, s->base.at);
 	keep_phases(s);
-	if (s->way == WAY_TCP_CONNECT)
+	if (s->stage == DNS_STAGE_CONNECT)
 		connected(s);
-	else if (s->way == WAY_HANDSHAKE)
+	else if (s->stage == DNS_STAGE_HANDSHAKE)
 		handshake(s);
 	else if (s->sent_bytes < s->query_bytes)
-		write_question(s);
+		write_tcp_query(s);
 	else
-		read_answer(s);
+		read_tcp_response(s);
 }
 
-static void ask_tcp(struct dns_attempt *s)
+static void query_over_tcp(struct dns_attempt *s)
 {
 	buf_reset(&s->in);
 	s->began_at_us = clock_now_us();
@@ -419,17 +424,17 @@ static void start_attempt(struct race_attempt *base)
 	s->began_at_us = base->began_at_us;
 	s->connect_us = s->tls_us = UNSET;
 	buf_init(&s->in, TCP_MAX_BYTES);
-	timer_init(&s->repeat, s->check->loop, send_question, s);
+	timer_init(&s->repeat, s->check->loop, send_udp_query, s);
 	if (r->transport == TRANSPORT_TCP || r->transport == TRANSPORT_TLS)
-		ask_tcp(s);
+		query_over_tcp(s);
 	else
-		ask_udp(s);
+		query_over_udp(s);
 }
 
 static void stop_attempt(struct race_attempt *base)
 {
 	struct dns_attempt *s = (struct dns_attempt *)base;
-	hang_up(s);
+	close_attempt_socket(s);
 	timer_clear(&s->repeat);
 	buf_clear(&s->in);
 }
@@ -442,7 +447,7 @@ static const struct race_client attempts = {.attempt_bytes = sizeof(struct dns_a
 
 /* The servers of resolv.conf are different ones, in order of preference. So they keep their order, and each has as much
  * time as in a lookup before the next one is queried. */
-static void ask_own_servers(struct check *check, struct race *race)
+static void query_system_servers(struct check *check, struct race *race)
 {
 	struct sockaddr_storage server[ADDRESSES_MAX];
 	int n = 0, n_all = resolver_servers(engine_resolver(check->engine), server, ADDRESSES_MAX);
@@ -479,7 +484,7 @@ static void dns_start(struct check *check)
 	}
 	race_init(&s->race, check, &attempts, s);
 	if (r->server == NULL) {
-		ask_own_servers(check, &s->race);
+		query_system_servers(check, &s->race);
 		return;
 	}
 	monitor_destination(check->monitor, s->host, &port);

@@ -30,7 +30,7 @@ static void subtract_age(const struct http_hop *hop, struct dns_answer *a)
 	a->ttl_max_s = a->ttl_max_s > age_s ? a->ttl_max_s - age_s : 0;
 }
 
-static void judge_body(struct check *check, struct dns_https *h)
+static void evaluate_doh_body(struct check *check, struct dns_https *h)
 {
 	const struct http_hop *hop = &h->chain.hop;
 	struct dns_answer a;
@@ -64,7 +64,7 @@ static void response_cb(
 		check_end(check, REASON_HTTP_TOO_LARGE, "the response has more than %zu bytes",
 			hop->body.bytes);
 	else
-		judge_body(check, (struct dns_https *)chain);
+		evaluate_doh_body(check, (struct dns_https *)chain);
 }
 
 /* Returns the normalized URL of the monitor's server, or NULL. */
@@ -103,7 +103,7 @@ void dns_https_start(struct dns_https *h, struct check *check, const struct dns_
 		.body_bytes = dns_question_write(&h->question, h->query),
 		.headers = &headers,
 		.keeps_body = true,
-		/* TLS may still negotiate HTTP/1.1. See LOOK_EVERY_US in http_socket.c. */
+		/* TLS may still negotiate HTTP/1.1. See RESUME_INTERVAL_US in http_socket.c. */
 		.http_version = HTTP_2};
 	http_chain_ask(&h->chain, &rules, &request, response_cb);
 }

@@ -80,7 +80,7 @@ static enum pattern_found find_pattern(
 	return found;
 }
 
-enum pattern_found dns_record_fits(enum dns_record record, const struct dns_spelling *received,
+enum pattern_found dns_record_matches(enum dns_record record, const struct dns_spelling *received,
 	const struct dns_spelling *expected, int64_t *left_us)
 {
 	const struct buf *a = &received->data, *b = &expected->data;
@@ -93,7 +93,7 @@ enum pattern_found dns_record_fits(enum dns_record record, const struct dns_spel
 
 /* ---- the decision */
 
-struct judging {
+struct dns_evaluation {
 	struct check *check;
 	const struct expect *expect;
 	const struct dns_question *question;
@@ -103,56 +103,57 @@ struct judging {
 	int64_t left_us;              /* remaining time for patterns */
 	enum reason reason;
 	char detail[RESULT_DETAIL_MAX_BYTES];
-	char shown[200]; /* the records, for people */
+	char shown[200]; /* the records, formatted for messages */
 };
 
 PRINTF_LIKE(3, 4)
-static void find(struct judging *j, enum reason reason, const char *format, ...)
+static void report_mismatch(struct dns_evaluation *j, enum reason reason, const char *format, ...)
 {
 	va_list args;
 	if (j->reason != REASON_OK)
-		return; /* only the first one counts */
+		return; /* only the first failure counts */
 	va_start(args, format);
 	j->reason = reason;
 	vsnprintf(j->detail, sizeof(j->detail), format, args);
 	va_end(args);
 }
 
-static bool fits(struct judging *j, size_t i, const struct dns_spelling *expected)
+static bool record_matches(struct dns_evaluation *j, size_t i, const struct dns_spelling *expected)
 {
 	enum pattern_found found =
-		dns_record_fits(j->question->record, &j->records[i], expected, &j->left_us);
+		dns_record_matches(j->question->record, &j->records[i], expected, &j->left_us);
 	if (found == PATTERN_GAVE_UP)
-		find(j, REASON_INTERNAL_LIMIT, "%.100s could not be matched " PATTERN_WITHIN_LIMITS,
-			expected->text);
+		report_mismatch(j, REASON_INTERNAL_LIMIT,
+			"%.100s could not be matched " PATTERN_WITHIN_LIMITS, expected->text);
 	return found == PATTERN_FOUND;
 }
 
-static bool is_among(struct judging *j, const char *text)
+static bool is_among(struct dns_evaluation *j, const char *text)
 {
 	struct dns_spelling expected;
 	bool found = false;
 	dns_spelling_init(&expected, j->question->record, text, false);
 	for (size_t i = 0; i < j->answer->records.n && !found; i++)
-		found = fits(j, i, &expected);
+		found = record_matches(j, i, &expected);
 	buf_clear(&expected.data);
 	return found;
 }
 
 /* Sets LISTED for each record that matches an item of LIST. */
-static void mark_listed(struct judging *j, const struct strings *list, bool listed[DNS_RECORDS_MAX])
+static void mark_listed(
+	struct dns_evaluation *j, const struct strings *list, bool listed[DNS_RECORDS_MAX])
 {
 	for (size_t k = 0; k < list->n && j->reason == REASON_OK; k++) {
 		struct dns_spelling expected;
 		dns_spelling_init(&expected, j->question->record, list->item[k], false);
 		for (size_t i = 0; i < j->answer->records.n; i++)
-			listed[i] = listed[i] || fits(j, i, &expected);
+			listed[i] = listed[i] || record_matches(j, i, &expected);
 		buf_clear(&expected.data);
 	}
 }
 
 /* Writes, for example, "192.0.2.1, 192.0.2.2 and 3 more". */
-static void list_records(struct judging *j)
+static void list_records(struct dns_evaluation *j)
 {
 	const struct dns_answer *a = j->answer;
 	size_t at = 0, room = sizeof(j->shown);
@@ -177,24 +178,25 @@ static enum reason rcode_reason(int rcode)
 	}
 }
 
-static void judge_referral(struct judging *j)
+static void evaluate_referral(struct dns_evaluation *j)
 {
 	const struct dns_answer *a = j->answer;
 	if (!a->referral)
 		return;
 	if (a->aliases > 0)
-		find(j, REASON_DNS_REFERRAL,
+		report_mismatch(j, REASON_DNS_REFERRAL,
 			"%s does not resolve the alias %.100s; check the record CNAME, or use a resolver",
 			j->at, a->owner);
 	else if (a->zone[0] != '\0')
-		find(j, REASON_DNS_REFERRAL, "%s refers to the name servers of %.100s", j->at,
-			a->zone);
+		report_mismatch(j, REASON_DNS_REFERRAL, "%s refers to the name servers of %.100s",
+			j->at, a->zone);
 	else
-		find(j, REASON_DNS_REFERRAL, "%s neither has authority for %.100s nor resolves it",
-			j->at, j->check->monitor->target);
+		report_mismatch(j, REASON_DNS_REFERRAL,
+			"%s neither has authority for %.100s nor resolves it", j->at,
+			j->check->monitor->target);
 }
 
-static void judge_rcode(struct judging *j)
+static void evaluate_rcode(struct dns_evaluation *j)
 {
 	const struct dns_answer *a = j->answer;
 	const char *target = j->check->monitor->target,
@@ -205,37 +207,40 @@ static void judge_rcode(struct judging *j)
 	if (strings_have(&j->expect->rcode, name) || (j->expect->rcode.n == 0 && rcode == 0))
 		return;
 	if (rcode == DNS_NODATA && a->aliases > 0)
-		find(j, REASON_DNS_NO_RECORD, "%.90s has no %s record at its alias %.90s", target,
-			record, a->owner);
+		report_mismatch(j, REASON_DNS_NO_RECORD,
+			"%.90s has no %s record at its alias %.90s", target, record, a->owner);
 	else if (rcode == DNS_NODATA)
-		find(j, REASON_DNS_NO_RECORD, "%.120s has no %s record, according to %s", target,
-			record, j->at);
+		report_mismatch(j, REASON_DNS_NO_RECORD, "%.120s has no %s record, according to %s",
+			target, record, j->at);
 	else if (rcode == 0)
-		find(j, REASON_DNS_RCODE, "%.80s must not have such a record, but has %.120s",
-			target, j->shown);
+		report_mismatch(j, REASON_DNS_RCODE,
+			"%.80s must not have such a record, but has %.120s", target, j->shown);
 	else
-		find(j, rcode_reason(rcode), "%s from %s for %.120s %s", name, j->at, target,
-			record);
+		report_mismatch(j, rcode_reason(rcode), "%s from %s for %.120s %s", name, j->at,
+			target, record);
 }
 
-static void judge_flags(struct judging *j)
+static void evaluate_flags(struct dns_evaluation *j)
 {
 	if (j->expect->authoritative && !j->answer->aa)
-		find(j, REASON_DNS_NOT_AUTHORITATIVE, "%s responds without the flag AA", j->at);
+		report_mismatch(
+			j, REASON_DNS_NOT_AUTHORITATIVE, "%s responds without the flag AA", j->at);
 	if (j->expect->authenticated && !j->answer->ad)
-		find(j, REASON_DNS_NOT_AUTHENTICATED, "%s responds without the flag AD", j->at);
+		report_mismatch(
+			j, REASON_DNS_NOT_AUTHENTICATED, "%s responds without the flag AD", j->at);
 }
 
 /* An expectation may depend on the records that were not kept. */
-static void need_all_records(struct judging *j)
+static void need_all_records(struct dns_evaluation *j)
 {
 	if (j->answer->n_records > j->answer->records.n)
-		find(j, REASON_INTERNAL_LIMIT, "the response has %zu records, and the limit is %zu",
-			j->answer->n_records, j->answer->records.n);
+		report_mismatch(j, REASON_INTERNAL_LIMIT,
+			"the response has %zu records, and the limit is %zu", j->answer->n_records,
+			j->answer->records.n);
 }
 
 /* A TXT record is compared without its quotes and escapes. */
-static struct difference_side side_of(const struct judging *j, const struct dns_spelling *s)
+static struct difference_side side_of(const struct dns_evaluation *j, const struct dns_spelling *s)
 {
 	if (j->question->record == RECORD_TXT && s->has_data)
 		return (struct difference_side){buf_text(&s->data), s->data.size_bytes, 0};
@@ -257,7 +262,7 @@ static void skip_equal(struct difference_side *a, struct difference_side *b, boo
 }
 
 /* Reports the record that shares the longest beginning with one of the N MISSING ones, if that beginning is long. */
-static void find_changed(struct judging *j, char *const *missing, size_t n)
+static void report_closest_record(struct dns_evaluation *j, char *const *missing, size_t n)
 {
 	char place[DIFFERENCE_SIZE];
 	const char *closest = NULL;
@@ -278,22 +283,22 @@ static void find_changed(struct judging *j, char *const *missing, size_t n)
 		buf_clear(&expected.data);
 	}
 	if (closest != NULL)
-		find(j, REASON_DNS_ANSWER, "the record %.*s… %s",
+		report_mismatch(j, REASON_DNS_ANSWER, "the record %.*s… %s",
 			(int)utf8_whole(closest, strnlen(closest, 30)), closest, place);
 }
 
-static void judge_wanted(struct judging *j, const struct strings *wanted)
+static void evaluate_required(struct dns_evaluation *j, const struct strings *wanted)
 {
 	for (size_t i = 0; i < wanted->n && j->reason == REASON_OK; i++)
 		if (!is_among(j, wanted->item[i])) {
 			need_all_records(j);
-			find_changed(j, &wanted->item[i], 1);
-			find(j, REASON_DNS_ANSWER, "%.80s is missing; found: %.150s",
+			report_closest_record(j, &wanted->item[i], 1);
+			report_mismatch(j, REASON_DNS_ANSWER, "%.80s is missing; found: %.150s",
 				wanted->item[i], j->shown);
 		}
 }
 
-static void judge_any(struct judging *j)
+static void evaluate_any_of(struct dns_evaluation *j)
 {
 	const struct strings *any = &j->expect->answers.any;
 	bool found = any->n == 0;
@@ -302,12 +307,12 @@ static void judge_any(struct judging *j)
 	if (found)
 		return;
 	need_all_records(j);
-	find_changed(j, any->item, any->n);
-	find(j, REASON_DNS_ANSWER, "none of the expected records is present; found: %.190s",
-		j->shown);
+	report_closest_record(j, any->item, any->n);
+	report_mismatch(j, REASON_DNS_ANSWER,
+		"none of the expected records is present; found: %.190s", j->shown);
 }
 
-static void judge_unwanted(struct judging *j)
+static void evaluate_forbidden(struct dns_evaluation *j)
 {
 	const struct expected_answers *e = &j->expect->answers;
 	const struct strings *records = &j->answer->records;
@@ -316,40 +321,41 @@ static void judge_unwanted(struct judging *j)
 	mark_listed(j, &e->exactly, expected);
 	for (size_t i = 0; i < records->n && j->reason == REASON_OK; i++) {
 		if (forbidden[i])
-			find(j, REASON_DNS_ANSWER, "%.120s must not be present", records->item[i]);
-		else if (e->exactly.n > 0 && !expected[i])
-			find(j, REASON_DNS_ANSWER, "%.120s is present, but is not expected",
+			report_mismatch(j, REASON_DNS_ANSWER, "%.120s must not be present",
 				records->item[i]);
+		else if (e->exactly.n > 0 && !expected[i])
+			report_mismatch(j, REASON_DNS_ANSWER,
+				"%.120s is present, but is not expected", records->item[i]);
 	}
 	if (e->exactly.n > 0 || e->none.n > 0)
 		need_all_records(j);
 }
 
-static void judge_ttl(struct judging *j)
+static void evaluate_ttl(struct dns_evaluation *j)
 {
 	const struct expected_ttl *e = &j->expect->ttl;
 	const struct dns_answer *a = j->answer;
 	if (a->ttl_min_s == UNSET)
 		return;
 	if (e->min_ms != UNSET && a->ttl_min_s * 1000 < e->min_ms)
-		find(j, REASON_DNS_TTL, "the TTL is %lld s; expected: at least %lld s",
+		report_mismatch(j, REASON_DNS_TTL, "the TTL is %lld s; expected: at least %lld s",
 			(long long)a->ttl_min_s, (long long)e->min_ms / 1000);
 	if (e->max_ms != UNSET && a->ttl_max_s * 1000 > e->max_ms)
-		find(j, REASON_DNS_TTL, "the TTL is %lld s; expected: at most %lld s",
+		report_mismatch(j, REASON_DNS_TTL, "the TTL is %lld s; expected: at most %lld s",
 			(long long)a->ttl_max_s, (long long)e->max_ms / 1000);
 }
 
-static void judge_records(struct judging *j)
+static void evaluate_records(struct dns_evaluation *j)
 {
 	const struct strings *records = &j->answer->records;
 	j->records = mem_array(records->n, sizeof(*j->records));
 	for (size_t i = 0; i < records->n; i++)
 		dns_spelling_init(&j->records[i], j->question->record, records->item[i], true);
-	judge_wanted(j, &j->expect->answers.all);
-	judge_wanted(j, &j->expect->answers.exactly);
-	judge_any(j);
-	judge_unwanted(j);
-	judge_ttl(j);
+	evaluate_required(j, &j->expect->answers.all);
+	evaluate_required(j, &j->expect->answers.exactly);
+	evaluate_any_of(j);
+	evaluate_forbidden(j);
+	evaluate_ttl(j);
 	for (size_t i = 0; i < records->n; i++)
 		buf_clear(&j->records[i].data);
 	free(j->records);
@@ -358,7 +364,7 @@ static void judge_records(struct judging *j)
 void dns_judge(struct check *check, const struct dns_question *q, const struct dns_answer *a,
 	const char *at)
 {
-	struct judging j = {.check = check,
+	struct dns_evaluation j = {.check = check,
 		.expect = check->monitor->expect,
 		.question = q,
 		.answer = a,
@@ -369,16 +375,16 @@ void dns_judge(struct check *check, const struct dns_question *q, const struct d
 	keep_facts(&check->result.dns, a);
 	list_records(&j);
 	if (a->alias_loop && a->n_records == 0)
-		find(&j, REASON_DNS_CNAME_LOOP, "the aliases of %.150s form a loop",
+		report_mismatch(&j, REASON_DNS_CNAME_LOOP, "the aliases of %.150s form a loop",
 			check->monitor->target);
-	judge_referral(&j);
-	judge_rcode(&j);
-	judge_flags(&j);
+	evaluate_referral(&j);
+	evaluate_rcode(&j);
+	evaluate_flags(&j);
 	if (a->rcode == 0 && a->n_records > 0)
-		judge_records(&j);
-	find(&j, REASON_OK, "%s from %s",
+		evaluate_records(&j);
+	report_mismatch(&j, REASON_OK, "%s from %s",
 		a->n_records > 0 ? j.shown : dns_rcode_name(a->rcode, name), at);
 	if (j.expect->same.answers)
-		dns_same_take(check, q->record, a);
+		dns_same_record(check, q->record, a);
 	check_end(check, j.reason, "%s", j.detail);
 }

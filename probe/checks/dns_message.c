@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Questions and answers of the DNS (RFC 1035, RFC 6891). */
+/* DNS queries and responses (RFC 1035, RFC 6891). */
 #include "probe/checks/dns_message.h"
 
 #include "proto/base/buf.h"
@@ -213,7 +213,7 @@ static int put_base64(struct cursor *c)
 /* ---- the parameters of SVCB and HTTPS (RFC 9460, sections 2.2 and 7) */
 
 /* Returns the next two bytes as a number, or -1. */
-static int take_u16(struct cursor *c)
+static int read_u16(struct cursor *c)
 {
 	if (c->end - c->at < 2)
 		return -1;
@@ -247,7 +247,7 @@ static int put_list(struct cursor *c, int key)
 	int rc = c->at < c->end ? 0 : -1;
 	while (rc == 0 && c->at < c->end) {
 		if (key == SVCB_MANDATORY)
-			rc = put_key(c, take_u16(c));
+			rc = put_key(c, read_u16(c));
 		else if (key == SVCB_ALPN)
 			rc = put_protocol(c);
 		else
@@ -294,7 +294,7 @@ static int put_parameter(struct cursor *c, int key)
 static int put_parameters(struct cursor *c)
 {
 	for (int last = -1; c->at < c->end;) {
-		int key = take_u16(c), n = take_u16(c);
+		int key = read_u16(c), n = read_u16(c);
 		if (key <= last || n == -1 || c->end - c->at < n)
 			return -1;
 		struct cursor value = *c;
@@ -416,7 +416,7 @@ static int follow_aliases(ns_msg *m, const struct dns_question *q, struct dns_an
 	return rc < 0 ? -1 : 0;
 }
 
-static int take_records(ns_msg *m, ns_sect section, enum dns_record wanted, struct dns_answer *a)
+static int collect_records(ns_msg *m, ns_sect section, enum dns_record wanted, struct dns_answer *a)
 {
 	ns_rr rr;
 	for (int i = 0; i < ns_msg_count(*m, section); i++) {
@@ -437,7 +437,7 @@ static int take_records(ns_msg *m, ns_sect section, enum dns_record wanted, stru
 }
 
 /*
- * Tells a referral from NODATA, which both have no records (RFC 2308, section 2.2). A denial has an SOA
+ * Distinguishes a referral from NODATA, which both have no records (RFC 2308, section 2.2). A denial has an SOA
  * record. Without one, only a resolver that names no other servers can deny, or the authority of the
  * name itself: the flag AA says nothing about the target of an alias.
  */
@@ -461,7 +461,7 @@ static int find_referral(ns_msg *m, struct dns_answer *a)
 
 static int read_records(ns_msg *m, const struct dns_question *q, struct dns_answer *a)
 {
-	if (take_records(m, ns_s_an, q->record, a) != 0)
+	if (collect_records(m, ns_s_an, q->record, a) != 0)
 		return -1;
 	if (a->rcode != ns_r_noerror || a->n_records > 0)
 		return 0;
@@ -470,7 +470,7 @@ static int read_records(ns_msg *m, const struct dns_question *q, struct dns_answ
 	/* A query for NS without recursion is how a delegation is checked at the parent. */
 	if (!a->referral || q->record != RECORD_NS || q->recursion)
 		return 0;
-	int rc = take_records(m, ns_s_ns, RECORD_NS, a);
+	int rc = collect_records(m, ns_s_ns, RECORD_NS, a);
 	a->referral = a->n_records == 0;
 	return rc;
 }
@@ -490,15 +490,15 @@ static int read_opt(ns_msg *m, struct dns_answer *a)
 	return 0;
 }
 
-/* Whether a server answers with this code when it does not understand a question. It may then leave
- * the question out. */
+/* Whether a server may respond with this code to a query that it does not understand. It may
+ * then omit the question section. */
 static bool is_refusal(int rcode)
 {
 	return rcode != ns_r_noerror && rcode != ns_r_nxdomain;
 }
 
-/* Whether the answer repeats the question. */
-static bool echoes(ns_msg *m, const struct dns_question *q, int rcode)
+/* Whether the response repeats the question. */
+static bool echoes_question(ns_msg *m, const struct dns_question *q, int rcode)
 {
 	ns_rr rr;
 	int n = ns_msg_count(*m, ns_s_qd);
@@ -538,7 +538,7 @@ enum dns_parsed dns_answer_parse(const struct dns_question *q, const void *data,
 		return DNS_PARSED; /* a header without records, whatever it says about a question */
 	if ((h[2] & 0x78) != 0 || ns_initparse(data, (int)size_bytes, &m) != 0)
 		return DNS_BAD;
-	if (!echoes(&m, q, out->rcode))
+	if (!echoes_question(&m, q, out->rcode))
 		return DNS_FOREIGN;
 	if (read_opt(&m, out) != 0 || follow_aliases(&m, q, out) != 0)
 		return DNS_BAD;

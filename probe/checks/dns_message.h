@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * DNS messages: writes questions and reads answers. Pure: no socket, no clock. The data comes from
- * a peer, so all lengths are checked, here or by ns_parserr() of libc, and an answer must belong to
- * the question (RFC 5452, section 9).
+ * DNS messages: writes queries and parses responses. Pure: no socket, no clock. The data comes from
+ * a peer, so all lengths are checked, here or by ns_parserr() of libc, and a response must match the query (RFC 5452, section 9).
  */
 #ifndef QUORATE_PROBE_DNS_MESSAGE_H
 #define QUORATE_PROBE_DNS_MESSAGE_H
@@ -56,8 +55,8 @@ struct dns_answer {
 
 enum dns_parsed {
 	DNS_PARSED,  /* OUT has the answer */
-	DNS_FOREIGN, /* not an answer to this question: it belongs to another one, or is forged */
-	DNS_BAD      /* an answer to this question, but invalid; *WHY is static */
+	DNS_FOREIGN, /* not a response to this query: it belongs to another one, or is forged */
+	DNS_BAD      /* a response to this query, but invalid; *WHY is static */
 };
 /* OUT must be cleared in each case. */
 MUST_CHECK enum dns_parsed dns_answer_parse(const struct dns_question *q, const void *data,

@@ -10,10 +10,10 @@
 #include <string.h>
 
 #define ALL_MAX_BYTES                                                                              \
-	(1 << 20) /* more than a message of 64 KiB has as text, unless it is made for that */
+	(1 << 20) /* more than the text of a 64 KiB message needs, unless the message is crafted */
 
 /* Resolvers may change the case of names (RFC 4343). The case of other texts matters. */
-static char *spell(enum dns_record record, const char *text)
+static char *normalize_record_case(enum dns_record record, const char *text)
 {
 	const char *fields = dns_record_forms[record].fields;
 	bool only_names = fields[strspn(fields, "24dn")] == '\0';
@@ -29,7 +29,7 @@ static int by_text(const void *a, const void *b)
 	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-void dns_same_take(struct check *check, enum dns_record record, const struct dns_answer *a)
+void dns_same_record(struct check *check, enum dns_record record, const struct dns_answer *a)
 {
 	char *sorted[DNS_RECORDS_MAX], rcode[DNS_RCODE_SIZE];
 	size_t n = a->records.n;
@@ -38,11 +38,11 @@ void dns_same_take(struct check *check, enum dns_record record, const struct dns
 
 	if (a->n_records == 0) {
 		dns_rcode_name(a->rcode == 0 ? DNS_NODATA : a->rcode, rcode);
-		same_take(check, rcode, strlen(rcode));
+		same_record(check, rcode, strlen(rcode));
 		return;
 	}
 	for (size_t i = 0; i < n; i++)
-		sorted[i] = spell(record, a->records.item[i]);
+		sorted[i] = normalize_record_case(record, a->records.item[i]);
 	qsort(sorted, n, sizeof(*sorted), by_text);
 	buf_init(&all, ALL_MAX_BYTES);
 	for (size_t i = 0; i < n; i++) {
@@ -50,8 +50,8 @@ void dns_same_take(struct check *check, enum dns_record record, const struct dns
 		free(sorted[i]);
 	}
 	if (fits)
-		same_take(check, buf_text(&all), all.size_bytes);
+		same_record(check, buf_text(&all), all.size_bytes);
 	else
-		same_refuse(check, "the response has too many records");
+		same_record_unavailable(check, "the response has too many records");
 	buf_clear(&all);
 }

@@ -35,7 +35,7 @@ void dns_tls_free(struct dns_tls *t)
 	free(t);
 }
 
-void dns_tls_judge(struct dns_tls *t)
+void dns_tls_keep_certificate(struct dns_tls *t)
 {
 	tls_stream_keep_certificate(&t->stream);
 }

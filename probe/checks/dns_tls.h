@@ -25,6 +25,6 @@ int dns_tls_handshake(struct dns_tls *t);
 ssize_t dns_tls_read(struct dns_tls *t, void *data, size_t size_bytes);
 ssize_t dns_tls_write(struct dns_tls *t, const void *data, size_t size_bytes);
 /* Moves the certificate to the result, and applies expect.certificate_days. */
-void dns_tls_judge(struct dns_tls *t);
+void dns_tls_keep_certificate(struct dns_tls *t);
 
 #endif

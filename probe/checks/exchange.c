@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #define REPEAT_FIRST_MS 1000 /* doubled each time; less if the time is short */
-#define DATAGRAMS_MAX   16   /* so many are read in one turn of the loop */
-#define IGNORED_MAX     256  /* of one address: after so many it is given up */
+#define DATAGRAMS_MAX   16   /* the most that are read in one turn of the loop */
+#define IGNORED_MAX     256  /* after this many ignored datagrams, an address is given up */
 #define DATAGRAM_BYTES  65536
 
 static bool is_running(const struct exchange_attempt *a)
@@ -26,12 +26,12 @@ static bool is_running(const struct exchange_attempt *a)
 static void fail_with(struct exchange_attempt *a, int error)
 {
 	char by[NET_ADDRESS_SIZE];
-	enum reason reason = net_reason(error, a->base.to), told;
-	bool reported = a->fd != -1 && net_read_icmp_error(a->fd, &told, by);
+	enum reason reason = net_reason(error, a->base.to), icmp_reason;
+	bool reported = a->fd != -1 && net_read_icmp_error(a->fd, &icmp_reason, by);
 	if (error == ECONNREFUSED)
 		reason = REASON_UDP_REFUSED;
 	else if (reported)
-		reason = told;
+		reason = icmp_reason;
 	if (reason == REASON_TCP_FAILED)
 		reason = REASON_UDP_NO_ANSWER;
 	race_fail(&a->base, reason,
@@ -55,7 +55,7 @@ static void give_up(struct exchange_attempt *a)
 	race_fail(&a->base, reason, detail);
 }
 
-static void on_patience_over(void *arg)
+static void on_wait_over(void *arg)
 {
 	struct exchange_attempt *a = arg;
 	if (!is_running(a))
@@ -86,18 +86,18 @@ static void on_datagram(void *arg, int fd, int what UNUSED)
 			return;
 		}
 		check_trace(x->race.check, "%s responds with %zd bytes", a->base.at, n);
-		x->client->take(x->arg, a, data, (size_t)n);
+		x->client->on_receive(x->arg, a, data, (size_t)n);
 		if (is_running(a) && ++a->answers == IGNORED_MAX)
 			give_up(a);
 	}
 }
 
-static void ask(void *arg)
+static void send_datagram(void *arg)
 {
 	struct exchange_attempt *a = arg;
 	const struct datagram_exchange *x = a->base.race->arg;
 	size_t n;
-	const void *request = is_running(a) ? x->client->ask(x->arg, a, &n) : NULL;
+	const void *request = is_running(a) ? x->client->make_request(x->arg, a, &n) : NULL;
 	if (request == NULL)
 		return;
 	a->tries++;
@@ -114,7 +114,7 @@ static void ask(void *arg)
 						   x->race.check->monitor->timeout_ms);
 }
 
-/* Returns false after a failure, which is dealt with. */
+/* Returns false after a failure, which it has reported to the race. */
 static bool open_socket(struct exchange_attempt *a)
 {
 	const struct check *check = a->base.race->check;
@@ -142,24 +142,24 @@ static void start_attempt(struct race_attempt *base)
 	struct exchange_attempt *a = (struct exchange_attempt *)base;
 	const struct datagram_exchange *x = base->race->arg;
 	int64_t left_us = check_left_us(x->race.check);
-	timer_init(&a->repeat, x->race.check->loop, ask, a);
-	timer_init(&a->patience, x->race.check->loop, on_patience_over, a);
+	timer_init(&a->repeat, x->race.check->loop, send_datagram, a);
+	timer_init(&a->wait_timer, x->race.check->loop, on_wait_over, a);
 	if (x->silence_us > 0) {
 		left_us = x->silence_us < left_us ? x->silence_us : left_us;
-		timer_set_us(&a->patience, left_us);
+		timer_set_us(&a->wait_timer, left_us);
 	}
 	a->repeat_ms = left_us / 4000 < REPEAT_FIRST_MS ? left_us / 4000 + 1 : REPEAT_FIRST_MS;
 	if (!open_socket(a))
 		return;
 	loop_fd_set(&a->watch, WATCH_READ);
-	ask(a);
+	send_datagram(a);
 }
 
 static void stop_attempt(struct race_attempt *base)
 {
 	struct exchange_attempt *a = (struct exchange_attempt *)base;
 	timer_clear(&a->repeat);
-	timer_clear(&a->patience);
+	timer_clear(&a->wait_timer);
 	if (a->fd == -1)
 		return;
 	loop_fd_clear(&a->watch);
@@ -170,7 +170,7 @@ static void stop_attempt(struct race_attempt *base)
 void exchange_finish_within(struct exchange_attempt *a, int64_t wait_us)
 {
 	timer_stop(&a->repeat);
-	timer_set_us(&a->patience, wait_us);
+	timer_set_us(&a->wait_timer, wait_us);
 }
 
 void exchange_start(struct datagram_exchange *x, struct check *check, const char *host, int port,

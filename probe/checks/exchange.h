@@ -18,7 +18,7 @@ struct exchange_attempt {
 	struct race_attempt base;
 	int fd; /* -1: there is none */
 	struct loop_fd watch;
-	struct timer repeat, patience;
+	struct timer repeat, wait_timer;
 	int64_t repeat_ms;
 	int tries,
 		answers; /* requests that were sent, and datagrams that did not end the attempt */
@@ -29,10 +29,10 @@ struct exchange_attempt {
 struct exchange_client {
 	/* Returns the request, and its length in *N. It is called before each transmission, and
 	 * may call race_fail() and return NULL instead. */
-	const void *(*ask)(void *arg, struct exchange_attempt *a, size_t *n);
-	/* Takes a datagram of N bytes, and calls race_win() if it is a response. Unless it ends the check or
+	const void *(*make_request)(void *arg, struct exchange_attempt *a, size_t *n);
+	/* Handles a datagram of N bytes, and calls race_win() if it is a response. Unless it ends the check or
 	 * calls race_fail(), the exchange waits for further datagrams. */
-	void (*take)(void *arg, struct exchange_attempt *a, const void *data, size_t n);
+	void (*on_receive)(void *arg, struct exchange_attempt *a, const void *data, size_t n);
 	/* No address is left, and A has the failure to report. Ends the check. */
 	void (*failed)(void *arg, const struct exchange_attempt *a);
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * grpc: asks a server for its health, or that of one of its services, by grpc.health.v1.Health/Check.
- * gRPC is a POST over HTTP/2 whose result stands behind the body, in the trailer `grpc-status`. So this
+ * grpc: queries the health of a server, or of one of its services, with grpc.health.v1.Health/Check.
+ * gRPC is a POST over HTTP/2 whose result follows the body, in the trailer `grpc-status`. So this
  * is one request of http_chain.c, with its limits, its certificates and its address policy.
  */
 #include "probe/checks/grpc_health.h"
@@ -23,10 +23,10 @@ struct grpc_state {
 	struct http_chain chain;
 	char *url;
 	struct pairs headers;
-	unsigned char question[GRPC_QUESTION_BYTES];
+	unsigned char question[GRPC_REQUEST_BYTES];
 };
 
-/* ---- the answer */
+/* ---- the response */
 
 static const char *service_of(const struct check *check)
 {
@@ -34,7 +34,7 @@ static const char *service_of(const struct check *check)
 	return service != NULL ? service : "";
 }
 
-/* Names what was asked for: "the service shop.Cart", or "the server". */
+/* Names the subject of the request: "the service shop.Cart", or "the server". */
 static const char *subject_of(const struct check *check, char out[160])
 {
 	const char *service = service_of(check);
@@ -44,16 +44,16 @@ static const char *subject_of(const struct check *check, char out[160])
 	return out;
 }
 
-static void judge_serving(struct check *check, const struct http_hop *hop)
+static void evaluate_serving_status(struct check *check, const struct http_hop *hop)
 {
-	static const char *const said[] = {[GRPC_UNKNOWN] = "UNKNOWN",
+	static const char *const status_names[] = {[GRPC_UNKNOWN] = "UNKNOWN",
 		[GRPC_NOT_SERVING] = "NOT_SERVING",
 		[GRPC_SERVICE_UNKNOWN] = "SERVICE_UNKNOWN"};
 	enum grpc_serving serving;
 	char subject[160];
 	size_t n;
 	const char *body = http_body_text(&hop->body, &n);
-	if (!grpc_answer_read(body, n, &serving))
+	if (!grpc_response_read(body, n, &serving))
 		check_end(check, REASON_GRPC_MALFORMED,
 			"the response (%zu bytes) is not a health check status", n);
 	else if (serving == GRPC_SERVING)
@@ -62,10 +62,10 @@ static void judge_serving(struct check *check, const struct http_hop *hop)
 		check_end(check,
 			serving == GRPC_SERVICE_UNKNOWN ? REASON_GRPC_UNKNOWN_SERVICE
 							: REASON_GRPC_NOT_SERVING,
-			"%s is %s", subject_of(check, subject), said[serving]);
+			"%s is %s", subject_of(check, subject), status_names[serving]);
 }
 
-static void judge_status(struct check *check, const struct http_hop *hop, int status)
+static void report_grpc_error(struct check *check, const struct http_hop *hop, int status)
 {
 	enum reason reason = status == STATUS_NOT_FOUND       ? REASON_GRPC_UNKNOWN_SERVICE
 			     : status == STATUS_UNIMPLEMENTED ? REASON_GRPC_UNIMPLEMENTED
@@ -78,7 +78,7 @@ static void judge_status(struct check *check, const struct http_hop *hop, int st
 	free(message);
 }
 
-static void judge_answer(struct check *check, const struct http_hop *hop)
+static void evaluate_grpc_response(struct check *check, const struct http_hop *hop)
 {
 	char *text = http_hop_header(hop, "grpc-status"), *end = text;
 	long status = text != NULL ? strtol(text, &end, 10) : 0;
@@ -93,23 +93,23 @@ static void judge_answer(struct check *check, const struct http_hop *hop)
 		check_end(check, REASON_GRPC_MALFORMED,
 			"the response has no grpc-status: the server does not support gRPC");
 	else if (status == 0)
-		judge_serving(check, hop);
+		evaluate_serving_status(check, hop);
 	else
-		judge_status(check, hop, (int)(status > 0 && status < 1000 ? status : -1));
+		report_grpc_error(check, hop, (int)(status > 0 && status < 1000 ? status : -1));
 	free(text);
 }
 
-static void on_answer(
+static void on_grpc_response(
 	struct check *check, struct http_chain *chain, enum reason reason, const char *detail)
 {
 	http_chain_judge(chain, reason == REASON_OK);
 	if (reason == REASON_OK)
-		judge_answer(check, &chain->hop);
+		evaluate_grpc_response(check, &chain->hop);
 	else
 		check_end(check, reason, "%s", detail != NULL ? detail : reason_text_en(reason));
 }
 
-/* ---- the question */
+/* ---- the request */
 
 /* The headers of the monitor are what gRPC calls metadata. */
 static void add_headers(struct grpc_state *s, const struct pairs *own)
@@ -137,11 +137,11 @@ static void grpc_start(struct check *check)
 	const struct chain_request request = {.url = s->url,
 		.method = METHOD_POST,
 		.body = (const char *)s->question,
-		.body_bytes = grpc_question_write(service_of(check), s->question),
+		.body_bytes = grpc_request_write(service_of(check), s->question),
 		.headers = &s->headers,
 		.keeps_body = true,
 		.http_version = HTTP_2};
-	http_chain_ask(&s->chain, &rules, &request, on_answer);
+	http_chain_ask(&s->chain, &rules, &request, on_grpc_response);
 }
 
 static void grpc_stop(struct check *check)

@@ -12,7 +12,7 @@ enum wire { WIRE_VARINT = 0, WIRE_64_BIT = 1, WIRE_BYTES = 2, WIRE_32_BIT = 5 };
 #define FIELD_SERVICE (1 << 3 | WIRE_BYTES)
 #define FIELD_STATUS  (1 << 3 | WIRE_VARINT)
 
-size_t grpc_question_write(const char *service, unsigned char out[GRPC_QUESTION_BYTES])
+size_t grpc_request_write(const char *service, unsigned char out[GRPC_REQUEST_BYTES])
 {
 	size_t n = strnlen(service, GRPC_SERVICE_MAX_BYTES), at = GRPC_PREFIX_BYTES;
 
@@ -90,7 +90,7 @@ static bool read_message(struct rest *r, uint64_t *status)
 	return true;
 }
 
-bool grpc_answer_read(const void *data, size_t n, enum grpc_serving *serving)
+bool grpc_response_read(const void *data, size_t n, enum grpc_serving *serving)
 {
 	const unsigned char *head = data;
 	uint64_t status;

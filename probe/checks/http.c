@@ -12,7 +12,7 @@
 
 static void show_body(struct check *check, const struct http_hop *hop)
 {
-	if (http_coding_is_folded(hop)) /* a compressed body is not readable */
+	if (http_coding_is_compressed(hop)) /* a compressed body is not readable */
 		return;
 	check->result.body_excerpt = http_body_excerpt(&hop->body);
 }
@@ -47,7 +47,7 @@ static void judge(
 		if (chain->hop.body.cut)
 			note_cut(&chain->hop.body, end);
 		if (same_rule_is_set(&check->monitor->expect->same))
-			http_same_take(check, &chain->hop);
+			http_same_record(check, &chain->hop);
 		check_end(check, REASON_OK, "%s", seen);
 	}
 }

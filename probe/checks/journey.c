@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * journey: several requests, one after another, as a visitor makes them. Each has expectations of its own, and may
- * take values from its answer for the steps that follow. They share cookies and connections, and the one deadline.
- * The first step that fails ends the check, and its name begins the sentence about it.
+ * journey: several requests, one after another, as a visitor makes them. Each has expectations of its own, and may save values from its response for the steps that follow. They share cookies and connections, and the one deadline.
+ * The first step that fails ends the check, and its name begins the result's message.
  */
 #include "probe/checks/journey_pages.h"
 #include "probe/checks/journey_request.h"
@@ -35,7 +34,7 @@ struct journey {
 	struct filled_step filled;
 	struct journey_pages pages;
 	struct journey_values values;
-	struct step_facts *facts; /* the result takes them at the end */
+	struct step_facts *facts; /* moved to the result at the end */
 };
 
 static void begin_step(struct journey *j);
@@ -47,8 +46,8 @@ static const struct journey_step *step_of(const struct journey *j)
 
 /* ---- evidence */
 
-/* UNSET if nothing was added: on an open connection there is no time for connecting. */
-static int64_t less(int64_t sum_us, int64_t before_us)
+/* The time that a step has added to a phase. UNSET if it added none, such as the connect time on a reused connection. */
+static int64_t phase_delta_us(int64_t sum_us, int64_t before_us)
 {
 	if (sum_us == before_us)
 		return UNSET;
@@ -60,16 +59,16 @@ static struct phases own_phases(const struct journey *j)
 {
 	const struct phases *sum = &j->chain.check->result.phases, *before = &j->before;
 	return (struct phases){
-		.resolve_us = less(sum->resolve_us, before->resolve_us),
-		.connect_us = less(sum->connect_us, before->connect_us),
-		.tls_us = less(sum->tls_us, before->tls_us),
-		.first_byte_us = less(sum->first_byte_us, before->first_byte_us),
-		.transfer_us = less(sum->transfer_us, before->transfer_us),
+		.resolve_us = phase_delta_us(sum->resolve_us, before->resolve_us),
+		.connect_us = phase_delta_us(sum->connect_us, before->connect_us),
+		.tls_us = phase_delta_us(sum->tls_us, before->tls_us),
+		.first_byte_us = phase_delta_us(sum->first_byte_us, before->first_byte_us),
+		.transfer_us = phase_delta_us(sum->transfer_us, before->transfer_us),
 		.total_us = UNSET,
 	};
 }
 
-/* The URL as the monitor has it. No saved value is a part of it, so all probes say the same. */
+/* The URL as written in the monitor. It contains no saved value, so all probes report the same one. */
 static char *shown_url(const struct journey *j)
 {
 	const char *url = step_of(j)->url, *why;
@@ -82,17 +81,17 @@ static char *shown_url(const struct journey *j)
 	return cut;
 }
 
-/* Records the present step. ASKED: its request was made, so the chain knows what came of it. */
-static void record(struct journey *j, bool asked)
+/* Records the current step. SENT: its request was made, so the chain has its outcome. */
+static void record(struct journey *j, bool sent)
 {
 	const struct result *r = &j->chain.check->result;
 	j->facts = mem_resize(j->facts, j->at + 1, sizeof(*j->facts));
 	j->facts[j->at] = (struct step_facts){
 		.name = mem_strdup(step_of(j)->name),
 		.url = mem_strdup(j->shown),
-		.status = asked ? j->chain.hop.status : UNSET,
-		.redirects = asked && r->hops.n > 1 ? (int64_t)r->hops.n - 1 : UNSET,
-		.bytes = asked ? j->chain.hop.bytes : UNSET,
+		.status = sent ? j->chain.hop.status : UNSET,
+		.redirects = sent && r->hops.n > 1 ? (int64_t)r->hops.n - 1 : UNSET,
+		.bytes = sent ? j->chain.hop.bytes : UNSET,
 		.total_us = clock_now_us() - j->chain.check->lost_us - j->began_at_us,
 		.phases = own_phases(j),
 	};
@@ -115,7 +114,7 @@ static void drop_hops(struct result *r)
 
 /* ---- the end */
 
-static void give_facts(struct journey *j)
+static void move_steps_to_result(struct journey *j)
 {
 	j->chain.check->result.steps = (struct list){.item = j->facts, .n = j->at + 1};
 	j->facts = NULL;
@@ -128,7 +127,7 @@ static void fail(struct journey *j, enum reason reason, const char *detail)
 	struct hop *hops = check->result.hops.item;
 	if (hops != NULL)
 		mem_set(&hops[0].url, j->shown);
-	give_facts(j);
+	move_steps_to_result(j);
 	check_end(check, reason, "step '%s': %s", step_of(j)->name,
 		detail != NULL ? detail : reason_text_en(reason));
 }
@@ -137,7 +136,7 @@ static void succeed(struct journey *j)
 {
 	struct check *check = j->chain.check;
 	http_chain_judge(&j->chain, true);
-	give_facts(j);
+	move_steps_to_result(j);
 	char value[48] = "";
 	if (!isnan(check->result.value))
 		snprintf(value, sizeof(value), ", value %.10g", check->result.value);
@@ -147,7 +146,7 @@ static void succeed(struct journey *j)
 
 /* ---- steps */
 
-static void judge_time(struct journey *j)
+static void evaluate_step_time(struct journey *j)
 {
 	char what[JOURNEY_NAME_MAX_BYTES + 16];
 	snprintf(what, sizeof(what), SAY_STEP, step_of(j)->name);
@@ -155,19 +154,19 @@ static void judge_time(struct journey *j)
 		j->facts[j->at].total_us, REASON_SLOW_RESPONSE, what);
 }
 
-static void show_body(struct journey *j)
+static void keep_body_excerpt(struct journey *j)
 {
-	if (!http_coding_is_folded(&j->chain.hop))
+	if (!http_coding_is_compressed(&j->chain.hop))
 		j->chain.check->result.body_excerpt = http_body_excerpt(&j->chain.hop.body);
 }
 
-static void answered(
+static void on_step_response(
 	struct check *check, struct http_chain *chain, enum reason reason, const char *detail)
 {
 	struct journey *j = check->state;
 	char words[RESULT_DETAIL_MAX_BYTES] = "";
 	record(j, true);
-	judge_time(j);
+	evaluate_step_time(j);
 	journey_hide_cookies(chain);
 	if (reason == REASON_OK) {
 		detail = words;
@@ -175,7 +174,7 @@ static void answered(
 		if (reason == REASON_OK)
 			reason = journey_save(chain, j->filled.step, &j->values, words);
 		if (reason != REASON_OK)
-			show_body(j);
+			keep_body_excerpt(j);
 	}
 	if (reason != REASON_OK) {
 		http_chain_judge(chain, false);
@@ -225,8 +224,8 @@ static void begin_step(struct journey *j)
 		.body_is_secret = j->request.body_is_secret,
 		.headers = &j->request.headers,
 		.keeps_body = journey_saves_from_body(step),
-		.is_told = j->request.is_told};
-	http_chain_ask(&j->chain, &rules, &request, answered);
+		.url_from_response = j->request.url_from_response};
+	http_chain_ask(&j->chain, &rules, &request, on_step_response);
 }
 
 static void journey_start(struct check *check)
@@ -246,7 +245,8 @@ static void journey_stop(struct check *check)
 	journey_pages_clear(&j->pages);
 	journey_values_clear(&j->values);
 	free(j->shown);
-	for (size_t i = 0; j->facts != NULL && i < j->at; i++) { /* it was stopped on its way */
+	for (size_t i = 0; j->facts != NULL && i < j->at;
+		i++) { /* the check was stopped before its end */
 		free(j->facts[i].name);
 		free(j->facts[i].url);
 	}

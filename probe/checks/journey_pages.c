@@ -49,8 +49,8 @@ static const char *page_of(const struct journey_pages *pages, const char *url)
 	return NULL;
 }
 
-/* Microsoft's and Okta's token endpoints refuse a client's secret in a request that has Origin. */
-static bool asks_for_token(const struct journey_step *step)
+/* Microsoft's and Okta's token endpoints reject a client's secret in a request that has Origin. */
+static bool is_token_request(const struct journey_step *step)
 {
 	for (size_t i = 0; i < step->form.n; i++)
 		if (strcmp(step->form.item[i].name, "grant_type") == 0)
@@ -63,7 +63,7 @@ void journey_pages_refer(const struct journey_pages *pages, const struct journey
 {
 	int method = journey_method(step);
 	const char *page = page_of(pages, request->url);
-	if (method == METHOD_GET || method == METHOD_HEAD || asks_for_token(step) ||
+	if (method == METHOD_GET || method == METHOD_HEAD || is_token_request(step) ||
 		(page == NULL && step->form.n == 0))
 		return;
 	if (journey_request_has(

@@ -23,14 +23,14 @@ static enum reason too_long(const char *what, char *detail)
 
 /* ---- the URL */
 
-/* Whether an answer has told the whole address. */
-static bool is_told(const struct journey_step *step)
+/* Whether the URL of STEP begins with a placeholder, so that a response has chosen its host. */
+static bool url_is_placeholder(const struct journey_step *step)
 {
 	struct slot slot;
 	return step->url != NULL && slot_next(step->url, &slot) && slot.from == step->url;
 }
 
-static bool some_secret(const struct pairs *pairs)
+static bool has_secret_pair(const struct pairs *pairs)
 {
 	for (size_t i = 0; i < pairs->n; i++)
 		if (pairs->item[i].secret != NULL)
@@ -43,9 +43,9 @@ static enum reason make_url(struct journey_request *r, const struct monitor *m,
 	const struct journey_values *values, char *detail)
 {
 	const char *why = "";
-	r->is_told = is_told(step);
-	r->body_is_secret =
-		step->json_secrets.n > 0 || step->body.secret != NULL || some_secret(&step->form);
+	r->url_from_response = url_is_placeholder(step);
+	r->body_is_secret = step->json_secrets.n > 0 || step->body.secret != NULL ||
+			    has_secret_pair(&step->form);
 	char *filled = journey_fill_url(values, step->url != NULL ? step->url : target);
 	if (filled == NULL)
 		return too_long("the URL", detail);
@@ -59,7 +59,7 @@ static enum reason make_url(struct journey_request *r, const struct monitor *m,
 	/* A step that follows no redirects may be meant to check the redirect to https. */
 	if (step->expect.follow > 0)
 		(void)http_hsts_upgrade(hsts, &r->url, clock_now_ms());
-	if (!r->is_told || !(r->body_is_secret || some_secret(&step->headers)) ||
+	if (!r->url_from_response || !(r->body_is_secret || has_secret_pair(&step->headers)) ||
 		credentials_may_go(target, &m->request->credential_hosts, r->url, false))
 		return REASON_OK;
 	snprintf(detail, RESULT_DETAIL_MAX_BYTES,

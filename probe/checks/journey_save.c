@@ -15,8 +15,8 @@
 #define SHOWN_MAX      80
 #define COOKIE_KEY_MIN 8 /* shorter ones are words such as "dark" */
 
-/* The answer, with what is found out only once for all values. */
-struct answer {
+/* The response, with the state that all saved values share. */
+struct save_context {
 	struct http_chain *chain;
 	char *detail;
 	int64_t left_us;    /* for patterns */
@@ -27,15 +27,15 @@ struct answer {
 	char *owned; /* the text of a cookie; NULL */
 };
 
-/* Where a value is looked for. */
+/* The text in which a value is searched. */
 struct source {
 	const char *text;
 	size_t n;
-	bool bare; /* JSON that is no text */
+	bool bare; /* a JSON value other than a string */
 };
 
 PRINTF_LIKE(2, 3)
-static enum reason say(struct answer *a, const char *format, ...)
+static enum reason report_unsaved(struct save_context *a, const char *format, ...)
 {
 	va_list args;
 	va_start(args, format);
@@ -44,7 +44,7 @@ static enum reason say(struct answer *a, const char *format, ...)
 	return REASON_CONTENT_UNSAVED;
 }
 
-/* ---- places */
+/* ---- sources */
 
 static bool is_in_body(const struct saved_value *v)
 {
@@ -60,7 +60,7 @@ bool journey_saves_from_body(const struct journey_step *step)
 	return false;
 }
 
-static enum reason read_body(struct answer *a)
+static enum reason read_body(struct save_context *a)
 {
 	struct http_hop *hop = &a->chain->hop;
 	if (a->is_read)
@@ -73,23 +73,26 @@ static enum reason read_body(struct answer *a)
 	return http_body_decode(&hop->body, &a->decoded, &a->text, &a->n, a->detail);
 }
 
-static enum reason find_json(struct answer *a, const struct saved_value *v, struct source *out)
+static enum reason find_json(
+	struct save_context *a, const struct saved_value *v, struct source *out)
 {
 	struct http_json_value found;
 	enum http_json state = http_json_find(a->text, a->n, v->json, &found);
 	if (state == HTTP_JSON_TOO_DEEP) {
-		(void)say(a, "'%s' cannot be saved: " HTTP_JSON_TOO_DEEP_TEXT, v->name);
+		(void)report_unsaved(a, "'%s' cannot be saved: " HTTP_JSON_TOO_DEEP_TEXT, v->name);
 		return REASON_INTERNAL_LIMIT;
 	}
 	if (state == HTTP_JSON_INVALID) {
-		(void)say(a, "'%s' cannot be saved: the body (%zu bytes) is not valid JSON",
-			v->name, a->chain->hop.body.bytes);
+		(void)report_unsaved(a,
+			"'%s' cannot be saved: the body (%zu bytes) is not valid JSON", v->name,
+			a->chain->hop.body.bytes);
 		return REASON_CONTENT_NOT_JSON;
 	}
 	if (state == HTTP_JSON_ABSENT)
-		return say(a, "'%s' cannot be saved: the JSON body has no %s", v->name, v->json);
+		return report_unsaved(
+			a, "'%s' cannot be saved: the JSON body has no %s", v->name, v->json);
 	if (*found.text == 'n')
-		return say(a, "'%s' cannot be saved: %s is null", v->name, v->json);
+		return report_unsaved(a, "'%s' cannot be saved: %s is null", v->name, v->json);
 	json_t *scalar = http_json_scalar(&found);
 	out->bare = !json_is_string(scalar);
 	out->text = found.text;
@@ -103,20 +106,21 @@ static enum reason find_json(struct answer *a, const struct saved_value *v, stru
 	return REASON_OK;
 }
 
-static enum reason find_header(struct answer *a, const struct saved_value *v, struct source *out)
+static enum reason find_header(
+	struct save_context *a, const struct saved_value *v, struct source *out)
 {
 	struct curl_header *line;
 	if (curl_easy_header(a->chain->hop.easy, v->header, 0, CURLH_HEADER, -1, &line) !=
 		CURLHE_OK)
-		return say(a, "'%s' cannot be saved: the response has no header %s", v->name,
-			v->header);
+		return report_unsaved(a, "'%s' cannot be saved: the response has no header %s",
+			v->name, v->header);
 	out->text = http_header_value(line);
 	out->n = strlen(out->text);
 	return REASON_OK;
 }
 
 /* Whether a cookie of DOMAIN, as libcurl lists it, is sent to HOST. */
-static bool is_for(const char *domain, size_t n, const char *host)
+static bool cookie_domain_matches(const char *domain, size_t n, const char *host)
 {
 	char name[URL_HOST_SIZE];
 	bool dot = n > 0 && *domain == '.';
@@ -129,14 +133,15 @@ static const char *cookie_value(const char *line, const char *name, const char *
 {
 	const char *domain = http_cookie_field(line, COOKIE_DOMAIN);
 	size_t n = strlen(name);
-	if (!is_for(domain, strcspn(domain, "\t"), host))
+	if (!cookie_domain_matches(domain, strcspn(domain, "\t"), host))
 		return NULL;
 	const char *field = http_cookie_field(line, COOKIE_NAME);
 	return field != NULL && strncmp(field, name, n) == 0 && field[n] == '\t' ? field + n + 1
 										 : NULL;
 }
 
-static enum reason find_cookie(struct answer *a, const struct saved_value *v, struct source *out)
+static enum reason find_cookie(
+	struct save_context *a, const struct saved_value *v, struct source *out)
 {
 	struct curl_slist *cookies = NULL;
 	curl_easy_getinfo(a->chain->hop.easy, CURLINFO_COOKIELIST, &cookies);
@@ -147,13 +152,15 @@ static enum reason find_cookie(struct answer *a, const struct saved_value *v, st
 	}
 	curl_slist_free_all(cookies);
 	if (a->owned == NULL)
-		return say(a, "'%s' cannot be saved: there is no cookie %s", v->name, v->cookie);
+		return report_unsaved(
+			a, "'%s' cannot be saved: there is no cookie %s", v->name, v->cookie);
 	out->text = a->owned;
 	out->n = strlen(a->owned);
 	return REASON_OK;
 }
 
-static enum reason find_source(struct answer *a, const struct saved_value *v, struct source *out)
+static enum reason find_source(
+	struct save_context *a, const struct saved_value *v, struct source *out)
 {
 	if (v->header != NULL)
 		return find_header(a, v, out);
@@ -169,9 +176,10 @@ static enum reason find_source(struct answer *a, const struct saved_value *v, st
 	return REASON_OK;
 }
 
-/* ---- a part of it */
+/* ---- extracting a part of the source */
 
-static enum reason find_part(struct answer *a, const struct saved_value *v, struct source *out)
+static enum reason find_part(
+	struct save_context *a, const struct saved_value *v, struct source *out)
 {
 	char why[PATTERN_WHY_SIZE];
 	struct pattern_span spans[2];
@@ -181,14 +189,14 @@ static enum reason find_part(struct answer *a, const struct saved_value *v, stru
 		found = pattern_find(p, out->text, out->n, &a->left_us, spans, 2);
 	pattern_free(p);
 	if (found == PATTERN_GAVE_UP) {
-		(void)say(a,
+		(void)report_unsaved(a,
 			"'%s' cannot be saved: \"%.*s\" could not be searched " PATTERN_WITHIN_LIMITS,
 			v->name, SHOWN_MAX, v->regex);
 		return REASON_INTERNAL_LIMIT;
 	}
 	if (found == PATTERN_ABSENT)
-		return say(a, "'%s' cannot be saved: nothing matches \"%.*s\"", v->name, SHOWN_MAX,
-			v->regex);
+		return report_unsaved(a, "'%s' cannot be saved: nothing matches \"%.*s\"", v->name,
+			SHOWN_MAX, v->regex);
 	const struct pattern_span *at = spans[1].from != PATTERN_NO_SPAN ? &spans[1] : &spans[0];
 	out->text += at->from;
 	out->n = at->to - at->from;
@@ -196,9 +204,9 @@ static enum reason find_part(struct answer *a, const struct saved_value *v, stru
 	return REASON_OK;
 }
 
-/* The N bytes at TEXT, with characters in place of references if they come from a page: it writes a token "a+b" as
- * "a&#43;b", and a browser sends "a+b". */
-static char *copy_of(struct answer *a, const struct source *s, bool from_page)
+/* Copies S, and decodes character references if it comes from a page: HTML writes a token "a+b"
+ * as "a&#43;b", and a browser sends "a+b". */
+static char *copy_of(struct save_context *a, const struct source *s, bool from_page)
 {
 	struct buf undone;
 	buf_init(&undone, s->n);
@@ -228,21 +236,21 @@ static int url_decode(char *text)
 	return strlen(text) == (size_t)n ? 0 : -1;
 }
 
-/* What was not found may stand in the part of the body that was not read. */
+/* A value that was not found may be in the part of the body that was not read. */
 static enum reason explain_missing(
-	struct answer *a, const struct saved_value *v, enum reason reason)
+	struct save_context *a, const struct saved_value *v, enum reason reason)
 {
 	const struct http_body *b = &a->chain->hop.body;
 	char limit[HTTP_BODY_LIMIT_SIZE];
 	if (!b->cut || !is_in_body(v))
 		return reason;
-	(void)say(a, "'%s' cannot be saved without all of the body: %s", v->name,
+	(void)report_unsaved(a, "'%s' cannot be saved without all of the body: %s", v->name,
 		http_body_limit(b, limit));
 	return REASON_INTERNAL_LIMIT;
 }
 
 static enum reason save_one(
-	struct answer *a, const struct saved_value *v, struct journey_values *values)
+	struct save_context *a, const struct saved_value *v, struct journey_values *values)
 {
 	struct source s = {.text = ""};
 	enum reason reason = find_source(a, v, &s);
@@ -251,18 +259,21 @@ static enum reason save_one(
 	if (reason != REASON_OK)
 		return explain_missing(a, v, reason);
 	if (s.n > JOURNEY_VALUE_BYTES) {
-		(void)say(a, "'%s' cannot be saved: it has %zu bytes, and the limit is %d", v->name,
-			s.n, JOURNEY_VALUE_BYTES);
+		(void)report_unsaved(a,
+			"'%s' cannot be saved: it has %zu bytes, and the limit is %d", v->name, s.n,
+			JOURNEY_VALUE_BYTES);
 		return REASON_INTERNAL_LIMIT;
 	}
 	if (s.n == 0 || memchr(s.text, '\0', s.n) != NULL)
-		return say(a, "'%s' cannot be saved: it is empty or has a NUL character", v->name);
+		return report_unsaved(
+			a, "'%s' cannot be saved: it is empty or has a NUL character", v->name);
 	char *text = copy_of(a, &s, v->json == NULL && is_in_body(v));
 	check_hide(a->chain->check, text);
 	if (is_url_encoded(v)) {
 		if (url_decode(text) == -1) {
 			free(text);
-			return say(a, "'%s' cannot be saved: it is empty or has a NUL character",
+			return report_unsaved(a,
+				"'%s' cannot be saved: it is empty or has a NUL character",
 				v->name);
 		}
 		check_hide(a->chain->check, text);
@@ -275,7 +286,7 @@ static enum reason save_one(
 enum reason journey_save(struct http_chain *chain, const struct journey_step *step,
 	struct journey_values *values, char detail[RESULT_DETAIL_MAX_BYTES])
 {
-	struct answer a = {.chain = chain, .detail = detail, .left_us = PATTERN_BUDGET_US};
+	struct save_context a = {.chain = chain, .detail = detail, .left_us = PATTERN_BUDGET_US};
 	const struct saved_value *wanted = step->save.item;
 	enum reason reason = REASON_OK;
 	for (size_t i = 0; reason == REASON_OK && i < step->save.n; i++) {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
-/* Takes values from an answer for the steps that follow. */
+/* Saves values from a response for the steps that follow. */
 #ifndef QUORATE_PROBE_JOURNEY_SAVE_H
 #define QUORATE_PROBE_JOURNEY_SAVE_H
 
 #include "probe/checks/journey_values.h"
 #include "probe/http/http_chain.h"
 
-/* Saves what STEP wants of the last answer in CHAIN; from then on no result shows it. Returns OK, or why a value cannot
- * be had, with a DETAIL. */
+/* Saves the values of STEP from the last response in CHAIN, and redacts them in the result.
+ * Returns OK, or the reason why a value is unavailable, with a DETAIL. */
 enum reason journey_save(struct http_chain *chain, const struct journey_step *step,
 	struct journey_values *values, char detail[RESULT_DETAIL_MAX_BYTES]);
 

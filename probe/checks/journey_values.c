@@ -47,7 +47,7 @@ static const struct journey_value *find(const struct journey_values *values, con
 
 /* ---- texts */
 
-/* What stands for SLOT: a saved value or a date. NULL: the slot is plain text. */
+/* The replacement for SLOT: a saved value or a date. NULL: the slot is plain text. */
 static char *text_of(const struct journey_values *values, const struct slot *slot)
 {
 	const struct journey_value *value = find(values, slot->name);
@@ -61,7 +61,7 @@ static char *text_of(const struct journey_values *values, const struct slot *slo
 	return filled;
 }
 
-/* Escapes TEXT, which is taken. */
+/* Returns TEXT escaped for a URL, and frees TEXT. */
 static char *escape(char *text)
 {
 	char *out = http_url_escape(text);

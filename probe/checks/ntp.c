@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * ntp: checks that a time server answers, is synchronized, and tells the right time.
+ * ntp: checks that a time server responds, is synchronized, and has the right time.
  *
  * The right time is that of the probe's own clock, which may be wrong itself. So a difference is a
- * failure only if it is larger than the way there and back could explain, and if the coordinator's
+ * failure only if it is larger than the round trip could explain, and if the coordinator's
  * clock, as far as the probe knows it, disagrees with the server as well. If only the probe's clock
  * disagrees, the probe does not vote.
  *
@@ -52,30 +52,31 @@ struct ntp_state {
 	unsigned char question[NTP_MESSAGE_BYTES];
 };
 
-/* What the clocks say when an answer arrives. */
+/* The comparison of the clocks when a response arrives. */
 struct comparison {
-	int64_t took_us;   /* from the request to its response */
-	int64_t ahead_us;  /* of the server's clock before the probe's; negative: behind */
-	int64_t error_us;  /* by which this may be wrong: half of the time on the way */
-	int64_t others_us; /* the same as ahead_us, before the coordinator's clock */
+	int64_t took_us;  /* from the request to its response */
+	int64_t ahead_us; /* how far the server's clock is ahead of the probe's; negative: behind */
+	int64_t error_us; /* the uncertainty of ahead_us: half of the network delay */
+	int64_t ahead_of_coordinator_us; /* like ahead_us, but relative to the coordinator's clock */
 };
 
 /* ---- the clocks */
 
 static struct comparison compare(
-	const struct ntp_state *s, const struct ntp_request *request, const struct ntp_answer *a)
+	const struct ntp_state *s, const struct ntp_request *request, const struct ntp_response *a)
 {
 	struct clock_pair at = clock_read_both();
 	int64_t took_us = at.now_us - request->sent_at_us;
-	int64_t way_us = took_us - (a->sent_wall_us - a->received_wall_us);
+	int64_t delay_us = took_us - (a->sent_wall_us - a->received_wall_us);
 	struct comparison c = {.took_us = took_us};
 
 	c.ahead_us =
 		(a->received_wall_us - (at.wall_us - took_us) + a->sent_wall_us - at.wall_us) / 2;
-	if (way_us > took_us) /* timestamps in the wrong order must not excuse an offset */
-		way_us = took_us;
-	c.error_us = way_us > 0 ? way_us / 2 : 0;
-	c.others_us = c.ahead_us - 1000 * certs_clock_offset_ms(engine_certs(s->check->engine));
+	if (delay_us > took_us) /* timestamps in the wrong order must not excuse an offset */
+		delay_us = took_us;
+	c.error_us = delay_us > 0 ? delay_us / 2 : 0;
+	c.ahead_of_coordinator_us =
+		c.ahead_us - 1000 * certs_clock_offset_ms(engine_certs(s->check->engine));
 	return c;
 }
 
@@ -85,7 +86,7 @@ static bool is_beyond(int64_t ahead_us, const struct comparison *c, int64_t limi
 }
 
 /* Writes "1.234 s ahead of" or "0.003 s behind". */
-static const char *words_of(int64_t ahead_us, char out[64])
+static const char *format_offset(int64_t ahead_us, char out[64])
 {
 	long long us = llabs(ahead_us);
 
@@ -122,11 +123,11 @@ static void backoff_fail(struct race_attempt *server, const struct backoff *b, i
 		strcmp(b->code, "RATE") == 0 ? REASON_INTERNAL_RATE_LIMITED : REASON_NTP_REFUSED,
 		mem_printf(
 			"%s responds with %s: %s; the next request is sent in %lld s at the earliest",
-			server->at, b->code, ntp_refusal(b->code),
+			server->at, b->code, ntp_kiss_meaning(b->code),
 			(long long)(left_ms + 999) / 1000));
 }
 
-static int64_t rate_pause_ms(const struct race_attempt *server, const struct ntp_answer *a)
+static int64_t rate_pause_ms(const struct race_attempt *server, const struct ntp_response *a)
 {
 	const struct backoff *before = backoff_find(server);
 	int64_t ms = 2 * server->race->check->monitor->interval_ms;
@@ -139,8 +140,8 @@ static int64_t rate_pause_ms(const struct race_attempt *server, const struct ntp
 	return ms < BACKOFF_MIN_MS ? BACKOFF_MIN_MS : ms < BACKOFF_MAX_MS ? ms : BACKOFF_MAX_MS;
 }
 
-/* A client that is denied has to stop for good. A monitor has to notice the repair, so it tries once in the longest pause. */
-static void backoff_begin(struct race_attempt *server, const struct ntp_answer *a)
+/* A client that is denied has to stop permanently. A monitor has to notice the repair, so it tries once in the longest pause. */
+static void backoff_begin(struct race_attempt *server, const struct ntp_response *a)
 {
 	struct backoff b = {.pause_ms = strcmp(a->code, "RATE") == 0 ? rate_pause_ms(server, a)
 								     : BACKOFF_MAX_MS};
@@ -167,7 +168,8 @@ static void add_measure(struct list *measures, const char *name, const char *uni
 		.max = NAN};
 }
 
-static void keep_facts(struct ntp_state *s, const struct ntp_answer *a, const struct comparison *c)
+static void keep_facts(
+	struct ntp_state *s, const struct ntp_response *a, const struct comparison *c)
 {
 	struct result *r = &s->check->result;
 
@@ -177,15 +179,15 @@ static void keep_facts(struct ntp_state *s, const struct ntp_answer *a, const st
 	add_measure(&r->measures, "root_distance", "s", (double)a->root_distance_us / 1e6);
 }
 
-static bool is_kiss_of_death(const struct ntp_answer *a)
+static bool is_kiss_of_death(const struct ntp_response *a)
 {
 	return a->unsynchronized && (strcmp(a->code, "RATE") == 0 || strcmp(a->code, "DENY") == 0 ||
 					    strcmp(a->code, "RSTR") == 0);
 }
 
-static void refuse(struct ntp_state *s, const struct ntp_answer *a)
+static void report_unsynchronized(struct ntp_state *s, const struct ntp_response *a)
 {
-	const char *meaning = ntp_refusal(a->code), *at = s->exchange.race.winner->at;
+	const char *meaning = ntp_kiss_meaning(a->code), *at = s->exchange.race.winner->at;
 
 	if (meaning != NULL)
 		check_end(s->check, REASON_NTP_REFUSED, "%s answers %s: %s", at, a->code, meaning);
@@ -195,7 +197,8 @@ static void refuse(struct ntp_state *s, const struct ntp_answer *a)
 			a->code[0] != '\0' ? ", it says " : "", a->code);
 }
 
-static void judge(struct ntp_state *s, const struct ntp_answer *a, const struct comparison *c)
+static void evaluate_clock(
+	struct ntp_state *s, const struct ntp_response *a, const struct comparison *c)
 {
 	struct check *check = s->check;
 	int64_t limit_ms = check->monitor->expect->clock_offset_ms;
@@ -204,7 +207,7 @@ static void judge(struct ntp_state *s, const struct ntp_answer *a, const struct 
 	const char *at = s->exchange.race.winner->at;
 	char words[64];
 
-	words_of(c->ahead_us, words);
+	format_offset(c->ahead_us, words);
 	if (a->root_distance_us > 1000 * distance_max_ms) {
 		check_end(check, REASON_NTP_ROOT_DISTANCE,
 			"%s reports that its clock may be wrong by %lld ms (root distance); allowed: %lld ms",
@@ -215,7 +218,7 @@ static void judge(struct ntp_state *s, const struct ntp_answer *a, const struct 
 			check, clock_now_us() - check->started_at_us, true, SAY_THE_ANSWER);
 		check_end(check, REASON_OK, "stratum %d; the clock of %s is %s this probe's",
 			a->stratum, at, words);
-	} else if (!is_beyond(c->others_us, c, limit_ms)) {
+	} else if (!is_beyond(c->ahead_of_coordinator_us, c, limit_ms)) {
 		check_end(check, REASON_INTERNAL_CLOCK,
 			"the clock of %s is %s this probe's, but agrees with the coordinator's: "
 			"the probe's is wrong",
@@ -229,7 +232,7 @@ static void judge(struct ntp_state *s, const struct ntp_answer *a, const struct 
 
 /* ---- the exchange */
 
-static const void *ntp_ask(void *arg, struct exchange_attempt *server, size_t *n)
+static const void *ntp_make_request(void *arg, struct exchange_attempt *server, size_t *n)
 {
 	struct ntp_state *s = arg;
 	struct ntp_request *request = &s->requests[server->base.index][server->tries];
@@ -241,34 +244,34 @@ static const void *ntp_ask(void *arg, struct exchange_attempt *server, size_t *n
 	}
 	request->cookie = (uint64_t)rand_below(UINT32_MAX) << 32 | rand_below(UINT32_MAX);
 	request->sent_at_us = clock_now_us();
-	ntp_question_write(request->cookie, s->question);
+	ntp_request_write(request->cookie, s->question);
 	*n = sizeof(s->question);
 	return s->question;
 }
 
-static void ntp_take(void *arg, struct exchange_attempt *server, const void *data, size_t n)
+static void ntp_on_receive(void *arg, struct exchange_attempt *server, const void *data, size_t n)
 {
 	struct ntp_state *s = arg;
 	const struct ntp_request *sent = s->requests[server->base.index], *request = NULL;
-	struct ntp_answer a;
+	struct ntp_response a;
 
 	for (int i = 0; i < server->tries && request == NULL; i++)
-		if (ntp_answer_read(data, n, sent[i].cookie, clock_wall_us(), &a))
+		if (ntp_response_read(data, n, sent[i].cookie, clock_wall_us(), &a))
 			request = &sent[i];
 	if (request == NULL)
-		return; /* it is not from the server */
+		return; /* the datagram responds to none of the requests */
 	if (is_kiss_of_death(&a)) {
 		backoff_begin(&server->base, &a);
 		return;
 	}
 	race_win(&server->base);
 	if (a.unsynchronized) {
-		refuse(s, &a);
+		report_unsynchronized(s, &a);
 		return;
 	}
 	struct comparison c = compare(s, request, &a);
 	keep_facts(s, &a, &c);
-	judge(s, &a, &c);
+	evaluate_clock(s, &a, &c);
 }
 
 static void ntp_failed(void *arg, const struct exchange_attempt *server)
@@ -284,7 +287,7 @@ static void ntp_failed(void *arg, const struct exchange_attempt *server)
 }
 
 static const struct exchange_client client = {
-	.ask = ntp_ask, .take = ntp_take, .failed = ntp_failed};
+	.make_request = ntp_make_request, .on_receive = ntp_on_receive, .failed = ntp_failed};
 
 /* ---- start, stop */
 

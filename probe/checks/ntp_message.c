@@ -41,7 +41,7 @@ static int64_t read_wall_us(const unsigned char *at, int64_t now_wall_us)
 	return seconds * 1000000 + (int64_t)(((uint64_t)read_u32(at + 4) * 1000000) >> 32);
 }
 
-void ntp_question_write(uint64_t cookie, unsigned char out[NTP_MESSAGE_BYTES])
+void ntp_request_write(uint64_t cookie, unsigned char out[NTP_MESSAGE_BYTES])
 {
 	memset(out, 0, NTP_MESSAGE_BYTES);
 	out[0] = VERSION << 3 | MODE_CLIENT;
@@ -60,13 +60,13 @@ static void read_code(const unsigned char *at, char code[NTP_CODE_SIZE])
 	code[n] = '\0';
 }
 
-bool ntp_answer_read(
-	const void *data, size_t n, uint64_t cookie, int64_t now_wall_us, struct ntp_answer *out)
+bool ntp_response_read(
+	const void *data, size_t n, uint64_t cookie, int64_t now_wall_us, struct ntp_response *out)
 {
 	const unsigned char *m = data;
 	unsigned char asked[NTP_MESSAGE_BYTES];
 
-	ntp_question_write(cookie, asked);
+	ntp_request_write(cookie, asked);
 	if (n < NTP_MESSAGE_BYTES || (m[0] & 7) != MODE_SERVER ||
 		memcmp(m + AT_ORIGIN, asked + AT_SENT, 8) != 0)
 		return false;
@@ -83,7 +83,7 @@ bool ntp_answer_read(
 	return true;
 }
 
-const char *ntp_refusal(const char *code)
+const char *ntp_kiss_meaning(const char *code)
 {
 	static const struct {
 		const char *code, *meaning;

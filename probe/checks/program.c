@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * program: runs a program that this probe's own file names, such as a Nagios plugin. Its exit status is the finding: 0 ok,
+ * program: runs a program that this probe's configuration names, such as a Nagios plugin. Its exit status is the finding: 0 ok,
  * 1 warning, 2 critical, 3 unknown, as in the Monitoring Plugins guidelines. Only 2, and a program that does not end in
  * time, are votes for down: anything else that goes wrong says more about the program than about its target.
  *
@@ -26,7 +26,7 @@ struct program_check {
 
 /* ---- how it ended */
 
-static void judge_status(struct check *check, int status, const char *text)
+static void evaluate_exit_status(struct check *check, int status, const char *text)
 {
 	static const enum reason reasons[] = {
 		REASON_OK, REASON_OK, REASON_PROGRAM_CRITICAL, REASON_INTERNAL_PROGRAM_UNKNOWN};
@@ -43,8 +43,8 @@ static void judge_status(struct check *check, int status, const char *text)
 		text[0] != '\0' ? text : reason_text_en(reasons[status]));
 }
 
-/* The file may be there, and yet not be for this probe. */
-static void tell_not_started(struct program_check *p, int error)
+/* The file may exist, but not be executable for this probe. */
+static void report_not_started(struct program_check *p, int error)
 {
 	check_end(p->check, REASON_INTERNAL_PROGRAM_MISSING, "%.64s could not be started: %s",
 		p->name, strerror(error));
@@ -57,7 +57,7 @@ static void report_no_sandbox(struct check *check, int error)
 		strerror(error));
 }
 
-static void tell_timeout(struct program_check *p, const char *text)
+static void report_program_timeout(struct program_check *p, const char *text)
 {
 	struct check *check = p->check;
 	int64_t ran_us = clock_now_us() - p->run.began_at_us,
@@ -73,12 +73,13 @@ static void tell_timeout(struct program_check *p, const char *text)
 			text[0] != '\0' ? "; its output so far: " : "", text);
 }
 
-static void judge(struct program_check *p, const struct program_answer *a, const char *text)
+static void evaluate_program_end(
+	struct program_check *p, const struct program_outcome *a, const char *text)
 {
 	struct check *check = p->check;
 	switch (a->end) {
 	case PROGRAM_EXITED:
-		judge_status(check, a->number, text);
+		evaluate_exit_status(check, a->number, text);
 		return;
 	case PROGRAM_KILLED:
 		check_end(check, REASON_INTERNAL_PROGRAM_KILLED,
@@ -86,21 +87,21 @@ static void judge(struct program_check *p, const struct program_answer *a, const
 			strsignal(a->number));
 		return;
 	case PROGRAM_TIMED_OUT:
-		tell_timeout(p, text);
+		report_program_timeout(p, text);
 		return;
-	case PROGRAM_TALKED_TOO_MUCH:
+	case PROGRAM_OUTPUT_EXCEEDED:
 		check_end(check, REASON_INTERNAL_PROGRAM_OUTPUT, "%.64s wrote more than %d KiB",
 			p->name, PROGRAM_OUTPUT_BYTES / 1024);
 		return;
 	case PROGRAM_NOT_STARTED:
-		tell_not_started(p, a->number);
+		report_not_started(p, a->number);
 		return;
 	case PROGRAM_NO_SANDBOX:
 		report_no_sandbox(check, a->number);
 	}
 }
 
-static void on_end(void *arg, const struct program_answer *answer)
+static void on_end(void *arg, const struct program_outcome *answer)
 {
 	struct program_check *p = arg;
 	if (p->check->ended)
@@ -115,7 +116,7 @@ static void on_end(void *arg, const struct program_answer *answer)
 		performance_data_read(
 			answer->output, answer->output_bytes, &p->check->result.measures);
 	check_trace(p->check, "%s has ended", p->name);
-	judge(p, answer, text);
+	evaluate_program_end(p, answer, text);
 	free(text);
 }
 
@@ -142,7 +143,7 @@ static void start_program(
 		until_us < check->deadline_at_us ? until_us : check->deadline_at_us, on_end, p);
 }
 
-/* The file may have changed since the check began. */
+/* The configuration may have been reloaded since the check began. */
 static const struct program *find_program(const struct program_check *p)
 {
 	struct programs *programs = engine_programs(p->check->engine);
@@ -154,7 +155,7 @@ static const struct program *find_program(const struct program_check *p)
 }
 
 /* The first address with a route; if none has one, the program will say so. */
-static const struct sockaddr *choose(const struct addresses *permitted)
+static const struct sockaddr *choose_routable_address(const struct addresses *permitted)
 {
 	for (int i = 0; i < permitted->n; i++)
 		if (net_has_route((const struct sockaddr *)&permitted->item[i]))
@@ -180,7 +181,7 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *f
 		check_end(check, reason, "%s", detail);
 		return;
 	}
-	net_format(choose(&permitted), text);
+	net_format(choose_routable_address(&permitted), text);
 	mem_set(&check->result.address, text);
 	const struct program *program = find_program(p);
 	if (program != NULL)
@@ -213,7 +214,7 @@ static void program_stop(struct check *check)
 	program_run_stop(&p->run);
 }
 
-/* The supervisor ends the program a little earlier, and says more. */
+/* The supervisor normally kills the program a little earlier, and reports more details. */
 static enum reason program_expired(struct check *check)
 {
 	struct program_check *p = check->state;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Answers of the Registration Data Access Protocol, read: which server knows a domain (RFC 9224), and what that one says of it
- * (RFC 9083). Pure.
+ * Parses responses of the Registration Data Access Protocol: the directory that names the server
+ * of a domain (RFC 9224), and that server's record of the domain (RFC 9083). Pure.
  */
 #ifndef QUORATE_PROBE_RDAP_H
 #define QUORATE_PROBE_RDAP_H
@@ -13,8 +13,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Writes the address at which to ask for DOMAIN to URL. DIRECTORY is the list of all servers; one with https is preferred.
- * Returns false if the list has none for the domain's end. */
+/* Writes the query URL for DOMAIN to URL. DIRECTORY is the list of all servers; one with https
+ * is preferred. Returns false if the list has no server for the domain's suffix. */
 bool rdap_find(const json_t *directory, const char *domain, char url[URL_MAX_BYTES + 1]);
 
 /* Returns false if ANSWER is not about a domain. */

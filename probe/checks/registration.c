@@ -52,7 +52,7 @@ static char accept_name[] = "Accept", accept_value[] = "application/rdap+json, a
 static struct pair accept_header = {.name = accept_name, .value = accept_value};
 static const struct pairs headers = {.item = &accept_header, .n = 1};
 
-/* URL is taken. */
+/* Takes ownership of URL. */
 static void fetch(struct registration_check *d, enum stage stage, char *url)
 {
 	struct http_request request = {.url = url,
@@ -83,7 +83,7 @@ static bool watches_expiry(const struct check *check)
 	return t->warning_days != UNSET || t->critical_days != UNSET;
 }
 
-static void judge_days(struct registration_check *d, int64_t ends_wall_ms)
+static void evaluate_expiry(struct registration_check *d, int64_t ends_wall_ms)
 {
 	struct check *check = d->check;
 	const struct threshold_days *t = &check->monitor->expect->registration_days;
@@ -113,7 +113,7 @@ static bool is_renewal_unconfirmed(const struct registration *r)
 	return r->auto_renewed && r->registrar_ends_wall_ms == UNSET;
 }
 
-static void judge(struct registration_check *d)
+static void evaluate_registration(struct registration_check *d)
 {
 	struct check *check = d->check;
 	const struct registration *r = &d->facts;
@@ -135,7 +135,7 @@ static void judge(struct registration_check *d)
 			"make sure that the renewal is paid",
 			d->domain);
 	if (ends_wall_ms != UNSET)
-		judge_days(d, ends_wall_ms);
+		evaluate_expiry(d, ends_wall_ms);
 	else if (watches_expiry(check) && check->crossed_detail == NULL)
 		check_end(check, REASON_INTERNAL_REGISTRY,
 			"%.80s publishes no expiry date for %.100s", server_of(d), d->domain);
@@ -162,7 +162,7 @@ static void end_unregistered(struct registration_check *d)
 static void end_failed(struct registration_check *d, const char *error)
 {
 	if (d->stage == STAGE_REGISTRAR)
-		judge(d);
+		evaluate_registration(d);
 	else
 		check_end(d->check, REASON_INTERNAL_REGISTRY, "querying %.100s: %.140s",
 			server_of(d), error);
@@ -184,7 +184,7 @@ static void on_whois(void *arg, const struct whois_response *r, const char *erro
 		end_failed(d, "the expiry date has an unknown or ambiguous format");
 	} else {
 		d->facts = r->facts;
-		judge(d);
+		evaluate_registration(d);
 	}
 }
 
@@ -207,15 +207,15 @@ static void query_whois(struct registration_check *d)
 
 /* ---- RDAP */
 
-static void take_registrar(struct registration_check *d, const json_t *response)
+static void handle_registrar_response(struct registration_check *d, const json_t *response)
 {
 	struct registration r;
 	if (d->hop.status == 200 && rdap_read(response, &r))
 		d->facts.registrar_ends_wall_ms = r.registrar_ends_wall_ms;
-	judge(d);
+	evaluate_registration(d);
 }
 
-static void take_domain(struct registration_check *d, const json_t *response)
+static void handle_domain_record(struct registration_check *d, const json_t *response)
 {
 	const char *link = rdap_registrar_url(response), *why;
 	char *url = link != NULL && d->facts.hold == NULL && is_renewal_unconfirmed(&d->facts)
@@ -224,15 +224,15 @@ static void take_domain(struct registration_check *d, const json_t *response)
 	if (url != NULL)
 		fetch(d, STAGE_REGISTRAR, url);
 	else
-		judge(d);
+		evaluate_registration(d);
 }
 
-static void take_registry(struct registration_check *d, const json_t *response)
+static void handle_registry_response(struct registration_check *d, const json_t *response)
 {
 	int64_t status = d->hop.status;
 	char *url = d->fallback_url;
 	if (status == 200 && rdap_read(response, &d->facts)) {
-		take_domain(d, response);
+		handle_domain_record(d, response);
 	} else if (url != NULL &&
 		   status != 429) { /* registries reject subdomains in various ways */
 		d->fallback_url = NULL;
@@ -261,7 +261,7 @@ static void query_registry(struct registration_check *d, const json_t *directory
 		query_whois(d);
 }
 
-static void take_directory(
+static void handle_directory_response(
 	struct registration_check *d, const json_t *directory, const char *text, size_t n)
 {
 	if (d->hop.status != 200 || !json_is_array(json_object_get(directory, "services"))) {
@@ -309,15 +309,15 @@ static void on_response(void *arg, enum reason reason, const char *detail)
 	const char *text = http_body_text(&d->hop.body, &n);
 	json_t *response = json_loadb(text, n, 0, NULL);
 	if (d->stage == STAGE_DIRECTORY)
-		take_directory(d, response, text, n);
+		handle_directory_response(d, response, text, n);
 	else if (d->stage == STAGE_REGISTRY)
-		take_registry(d, response);
+		handle_registry_response(d, response);
 	else
-		take_registrar(d, response);
+		handle_registrar_response(d, response);
 	json_decref(response);
 }
 
-/* Takes the directory from the cache, or fetches it. If another check is fetching it, waits for half the timeout at most. */
+/* Reads the directory from the cache, or fetches it. If another check is fetching it, waits for half the timeout at most. */
 static void find_directory(struct check *check)
 {
 	struct registration_check *d = check->state;

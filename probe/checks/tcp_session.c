@@ -2,13 +2,12 @@
 /*
  * A session has four phases, and the loop moves it on:
  *
- *   STARTTLS   asks the server for TLS in its own protocol (starttls.c)
+ *   STARTTLS   requests TLS in its own protocol (starttls.c)
  *   HANDSHAKE  TLS
  *   DIALOGUE   what is expected and sent (dialogue.c); one of its steps may lead to HANDSHAKE
  *   CONSENT    waits to see if a server that has asked for a certificate accepts this client
  *
- * feed() passes received data to the phase. The phase says what is NEXT when all of its own data is
- * sent.
+ * feed() passes received data to the phase. The phase sets `next`, which applies when all of its own data is sent.
  */
 #include "probe/checks/tcp_session.h"
 
@@ -32,7 +31,7 @@
 #define READ_BYTES    4096
 
 /* In TLS 1.3 the handshake ends for the client before the server has seen its certificate,
- * or that it has none. A server that accepts the client says so at once, by a session ticket or data of its own,
+ * or that it has none. A server that accepts the client confirms that at once, by a session ticket or data of its own,
  * or never. */
 #define CONSENT_WAIT_US 1000000
 
@@ -108,7 +107,7 @@ static void suggest_starttls(
 }
 
 /* Ends the check in any phase, and writes the evidence to the result. */
-static enum turn conclude(struct tcp_session *t, enum reason reason, const char *detail)
+static enum turn end_session(struct tcp_session *t, enum reason reason, const char *detail)
 {
 	struct result *r = &t->check->result;
 	measure(t);
@@ -124,7 +123,7 @@ static enum turn conclude(struct tcp_session *t, enum reason reason, const char 
 		t->dialogue.n_steps > 0 ? SAY_THE_DIALOGUE : SAY_THE_CONNECTION);
 	if (t->phase == PHASE_CONSENT)
 		t->check->lost_us += clock_now_us() - t->done_at_us;
-	/* Servers refuse a client in many ways: a reset, an error in their own protocol. */
+	/* Servers reject a client in many ways: a reset, an error in their own protocol. */
 	char note[CERT_IDENTITY_NOTE_SIZE] = "";
 	if (reason != REASON_OK && t->tls.cert.identity != NULL &&
 		t->tls.cert.alert_received == UNSET)
@@ -157,26 +156,26 @@ static char *success_text(const struct tcp_session *t)
 static enum turn succeed(struct tcp_session *t)
 {
 	char *text = success_text(t);
-	(void)conclude(t, REASON_OK, text);
+	(void)end_session(t, REASON_OK, text);
 	free(text);
 	return TURN_WAIT;
 }
 
 /* The connection has ended. ERROR is an errno; 0: it was closed normally. */
-static enum turn hung_up(struct tcp_session *t, int error)
+static enum turn handle_disconnect(struct tcp_session *t, int error)
 {
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	enum reason reason = error != 0 ? net_reason(error, NULL) : REASON_TCP_CLOSED_EARLY;
 	if (error == 0 && t->phase == PHASE_DIALOGUE) {
 		reason = dialogue_give_up(&t->dialogue, true);
-		return conclude(t, reason, t->dialogue.detail);
+		return end_session(t, reason, t->dialogue.detail);
 	}
 	if (error == 0)
 		snprintf(
 			detail, sizeof(detail), "%s closed the connection before TLS began", t->at);
 	else
 		snprintf(detail, sizeof(detail), "%s: %s", t->at, reason_text_en(reason));
-	return conclude(t, reason, detail);
+	return end_session(t, reason, detail);
 }
 
 /* ---- TLS */
@@ -185,10 +184,10 @@ static enum turn hung_up(struct tcp_session *t, int error)
 static enum turn tls_stopped(struct tcp_session *t, ssize_t rc)
 {
 	if (rc == 0)
-		return hung_up(t, 0);
+		return handle_disconnect(t, 0);
 	if (errno == EPROTO)
-		return conclude(t, t->tls.reason, t->tls.detail);
-	return errno == EAGAIN ? TURN_WAIT : hung_up(t, errno);
+		return end_session(t, t->tls.reason, t->tls.detail);
+	return errno == EAGAIN ? TURN_WAIT : handle_disconnect(t, errno);
 }
 
 static enum turn handshake(struct tcp_session *t)
@@ -209,7 +208,7 @@ static enum turn begin_tls(struct tcp_session *t)
 {
 	const struct credential *identity = &t->check->monitor->request->client_certificate;
 	if (identity->secret != NULL && identity->value == NULL)
-		return conclude(t, REASON_INTERNAL_ERROR,
+		return end_session(t, REASON_INTERNAL_ERROR,
 			"the value of the client certificate's secret was not sent by the coordinator");
 	check_trace(t->check, "TLS begins");
 	tls_stream_open(&t->tls, t->check, t->host, t->fd, &t->watch);
@@ -222,7 +221,7 @@ static enum turn begin_tls(struct tcp_session *t)
 	return TURN_ON;
 }
 
-static bool may_be_refused(const struct tcp_session *t)
+static bool may_be_rejected(const struct tcp_session *t)
 {
 	return t->tls.ssl != NULL && t->tls.cert.client_certificate && !t->consented &&
 	       SSL_version(t->tls.ssl) == TLS1_3_VERSION;
@@ -238,7 +237,7 @@ static void on_silence(void *arg)
 	loop_fd_set(&t->watch, 0);
 }
 
-static enum turn ask_for_consent(struct tcp_session *t)
+static enum turn await_acceptance(struct tcp_session *t)
 {
 	int64_t wait_us = waits_stretch(CONSENT_WAIT_US, t->check->monitor->timeout_ms) +
 			  t->check->result.phases.connect_us;
@@ -251,12 +250,12 @@ static enum turn ask_for_consent(struct tcp_session *t)
 	return TURN_ON;
 }
 
-static enum turn hear_consent(struct tcp_session *t)
+static enum turn read_acceptance(struct tcp_session *t)
 {
 	char byte, detail[RESULT_DETAIL_MAX_BYTES], note[CERT_IDENTITY_NOTE_SIZE];
 	ssize_t n = tls_stream_read(&t->tls, &byte, 1);
 	if (n > 0 && t->goodbye.state == GOODBYE_GREETING)
-		goodbye_take(&t->goodbye, &byte, 1);
+		goodbye_feed(&t->goodbye, &byte, 1);
 	if (n > 0 || SSL_SESSION_has_ticket(SSL_get0_session(t->tls.ssl)))
 		return succeed(t);
 	if (n == -1)
@@ -265,7 +264,7 @@ static enum turn hear_consent(struct tcp_session *t)
 		"the server asked for a client certificate, and closed the connection%s",
 		t->tls.cert.identity != NULL ? cert_check_identity_note(&t->tls.cert, note)
 					     : " without one");
-	return conclude(t, REASON_TLS_CLIENT_CERTIFICATE, detail);
+	return end_session(t, REASON_TLS_CLIENT_CERTIFICATE, detail);
 }
 
 /* ---- receiving and sending */
@@ -273,7 +272,7 @@ static enum turn hear_consent(struct tcp_session *t)
 static enum turn feed(struct tcp_session *t, const void *data, size_t n)
 {
 	if (t->phase == PHASE_STARTTLS) {
-		switch (starttls_take(&t->starttls, data, n, &t->out)) {
+		switch (starttls_feed(&t->starttls, data, n, &t->out)) {
 		case STARTTLS_WAIT:
 			return TURN_ON;
 		case STARTTLS_READY:
@@ -282,17 +281,17 @@ static enum turn feed(struct tcp_session *t, const void *data, size_t n)
 			return TURN_ON;
 		case STARTTLS_FAILED:
 			goodbye_after_starttls(&t->goodbye, &t->starttls, false);
-			return conclude(t, t->starttls.reason, t->starttls.detail);
+			return end_session(t, t->starttls.reason, t->starttls.detail);
 		}
 	}
 	if (n > 0 && t->first_at_us == 0)
 		t->first_at_us = clock_now_us();
-	enum dialogue_state state = dialogue_take(&t->dialogue, data, n, &t->out);
-	/* A dialogue that sends has to end the conversation itself: in an unknown state, QUIT could be taken for a password. */
+	enum dialogue_state state = dialogue_feed(&t->dialogue, data, n, &t->out);
+	/* A dialogue that sends has to end the conversation itself: in an unknown state, QUIT could be mistaken for a password. */
 	if (t->out.size_bytes > 0 || state == DIALOGUE_TLS)
 		t->goodbye = (struct goodbye){0};
 	else if (t->goodbye.state == GOODBYE_GREETING)
-		goodbye_take(&t->goodbye, data, n);
+		goodbye_feed(&t->goodbye, data, n);
 	switch (state) {
 	case DIALOGUE_WAIT:
 		return TURN_ON;
@@ -305,11 +304,11 @@ static enum turn feed(struct tcp_session *t, const void *data, size_t n)
 	case DIALOGUE_FAILED:
 		break;
 	}
-	return conclude(t, t->dialogue.reason, t->dialogue.detail);
+	return end_session(t, t->dialogue.reason, t->dialogue.detail);
 }
 
 /* Whether the operation should be repeated later. */
-static bool is_later(int error)
+static bool should_retry(int error)
 {
 	return error == EAGAIN || error == EWOULDBLOCK || error == EINTR;
 }
@@ -326,11 +325,11 @@ static enum turn receive(struct tcp_session *t)
 	}
 	if (t->tls.ssl != NULL)
 		return tls_stopped(t, n);
-	if (n == -1 && is_later(errno)) {
+	if (n == -1 && should_retry(errno)) {
 		loop_fd_set(&t->watch, WATCH_READ);
 		return TURN_WAIT;
 	}
-	return hung_up(t, n == -1 ? errno : 0);
+	return handle_disconnect(t, n == -1 ? errno : 0);
 }
 
 static enum turn flush(struct tcp_session *t)
@@ -351,14 +350,14 @@ static enum turn flush(struct tcp_session *t)
 	}
 	if (t->tls.ssl != NULL)
 		return tls_stopped(t, n);
-	if (is_later(errno)) {
+	if (should_retry(errno)) {
 		loop_fd_set(&t->watch, WATCH_WRITE);
 		return TURN_WAIT;
 	}
-	return hung_up(t, errno);
+	return handle_disconnect(t, errno);
 }
 
-/* ---- moving the session on */
+/* ---- advancing the session */
 
 static enum turn turn(struct tcp_session *t)
 {
@@ -367,14 +366,14 @@ static enum turn turn(struct tcp_session *t)
 		return on == TURN_ON ? feed(t, NULL, 0) : on; /* the dialogue begins or continues */
 	}
 	if (t->phase == PHASE_CONSENT)
-		return hear_consent(t);
+		return read_acceptance(t);
 	if (t->sent < t->out.size_bytes)
 		return flush(t);
 	switch (t->next) {
 	case NEXT_TLS:
 		return begin_tls(t);
 	case NEXT_END:
-		return may_be_refused(t) ? ask_for_consent(t) : succeed(t);
+		return may_be_rejected(t) ? await_acceptance(t) : succeed(t);
 	case NEXT_READ:
 		break;
 	}
@@ -396,7 +395,7 @@ static void on_ready(void *arg, int fd UNUSED, int what UNUSED)
 		run(t);
 }
 
-static void write_self(int fd, char out[NET_ADDRESS_SIZE])
+static void format_local_address(int fd, char out[NET_ADDRESS_SIZE])
 {
 	struct sockaddr_storage own = {.ss_family = AF_INET};
 	socklen_t n = sizeof(own);
@@ -433,7 +432,7 @@ struct tcp_session *tcp_session_start(const struct connect *to, int fd, bool tls
 	t->ready_at_us = clock_now_us();
 	t->phase = PHASE_DIALOGUE;
 	if (request->starttls >= 0) {
-		write_self(fd, t->self);
+		format_local_address(fd, t->self);
 		starttls_init(
 			&t->starttls, (enum starttls_protocol)request->starttls, t->host, t->self);
 		t->phase = PHASE_STARTTLS;
@@ -451,8 +450,8 @@ struct tcp_session *tcp_session_start(const struct connect *to, int fd, bool tls
 	return t;
 }
 
-/* A goodbye needs a working connection. A server that has used up the timeout gets more time only if one is due. */
-static void leave(struct tcp_session *t)
+/* A goodbye needs a working connection. A server that has used up the timeout gets more time only if a goodbye is due. */
+static void close_session(struct tcp_session *t)
 {
 	bool is_due = t->goodbye.state == GOODBYE_REPLY || t->goodbye.state == GOODBYE_LAST;
 	bool needs_tls = t->tls.ssl != NULL || t->next == NEXT_TLS;
@@ -473,7 +472,7 @@ void tcp_session_free(struct tcp_session *t)
 		return;
 	loop_fd_clear(&t->watch);
 	timer_clear(&t->silence);
-	leave(t);
+	close_session(t);
 	starttls_clear(&t->starttls);
 	dialogue_clear(&t->dialogue);
 	if (t->out.data != NULL)
@@ -489,7 +488,7 @@ enum reason tcp_session_expired(struct tcp_session *t)
 	t->expired = true;
 	if (t->phase == PHASE_DIALOGUE) {
 		reason = dialogue_give_up(&t->dialogue, false);
-		(void)conclude(t, reason, t->dialogue.detail);
+		(void)end_session(t, reason, t->dialogue.detail);
 		return reason;
 	}
 	if (t->phase == PHASE_CONSENT) {
@@ -498,11 +497,11 @@ enum reason tcp_session_expired(struct tcp_session *t)
 	}
 	if (t->phase == PHASE_STARTTLS)
 		snprintf(detail, sizeof(detail), "%s %s", t->at,
-			t->starttls.came == 0 ? "sent nothing, so TLS could not be requested"
-					      : "did not accept the TLS request in time");
+			t->starttls.n_received == 0 ? "sent nothing, so TLS could not be requested"
+						    : "did not accept the TLS request in time");
 	else
 		snprintf(detail, sizeof(detail), "%s did not finish the TLS handshake in time",
 			t->at);
-	(void)conclude(t, reason, detail);
+	(void)end_session(t, reason, detail);
 	return reason;
 }

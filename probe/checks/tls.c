@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * tls: checks the certificate and the TLS connection of a server on any port, also after STARTTLS.
- * The first permitted address that accepts a connection is judged. Only a goodbye is sent after the
+ * The first permitted address that accepts a connection is evaluated. Only a goodbye is sent after the
  * handshake.
  */
 #include "probe/engine/check.h"

@@ -110,7 +110,7 @@ int tls_stream_handshake(struct tls_stream *s)
 		return -1;
 	s->established = true;
 	tls_setup_established(&s->cert, s->ssl);
-	same_take_certificate(s->check, s->ssl);
+	same_record_certificate(s->check, s->ssl);
 	check_trace(s->check,
 		"%s is established; the certificate of %s is valid for %lld more days",
 		facts->tls_version, facts->subject != NULL ? facts->subject : "?",

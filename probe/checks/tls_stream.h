@@ -17,7 +17,7 @@ struct tls_stream {
 	struct tls_guard guard;
 	uint64_t turn;    /* counts the waits for the socket, for the guard */
 	bool established; /* the handshake is complete, and no error has followed */
-	bool rejected;    /* the certificate was, but the connection can carry a goodbye */
+	bool rejected;    /* the certificate was rejected, but the connection can carry a goodbye */
 	/* Why a call has failed with EPROTO. */
 	enum reason reason;
 	char detail[RESULT_DETAIL_MAX_BYTES];

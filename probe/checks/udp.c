@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * udp: sends a datagram, and judges the answer. UDP has no connections, so only an answer shows that
- * a server is there. If nothing uses the port, the host says so by ICMP. Some servers never answer,
- * such as those that collect logs: with expect.silence, only that refusal is a failure.
- *
- * Each datagram is judged by itself. If the first one is not as expected, a few more may come within
- * a short wait, since some protocols announce their answer ("100 Trying" in SIP). Forbidden content is a
- * failure in any of them. A datagram is bytes: unlike a web page it has no character set to convert.
+ * udp: sends a datagram, and evaluates the response. UDP has no connections, so only a response
+ * shows that a server is there. If nothing listens on the port, the host reports that by ICMP.
+ * Some servers never respond, such as log collectors: with expect.silence, only that ICMP error
+ * is a failure. Each datagram is evaluated by itself. If the first one is not as expected, the
+ * check waits briefly for a few more, since some protocols send a provisional response ("100
+ * Trying" in SIP). Forbidden content is a failure in any of them. A datagram is bytes: unlike a
+ * web page it has no character set to convert.
  */
 #include "probe/engine/check.h"
 #include "probe/checks/exchange.h"
@@ -22,26 +22,26 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SILENCE_US      2000000 /* how long a refusal is waited for */
-#define ANOTHER_US      1000000 /* and another answer, after one that is not as expected */
-#define JUDGED_MAX      4       /* so many answers are judged */
-#define HIDDEN_MIN      4       /* of a secret that is sent, shorter texts are not looked for */
-#define HIDDEN_MAX      512
-#define IS_PRINTABLE(c) ((c) >= ' ' && (c) <= '~')
+#define SILENCE_US       2000000 /* the wait for an ICMP error */
+#define NEXT_RESPONSE_US 1000000 /* the wait for another response, after an unexpected one */
+#define RESPONSES_MAX    4       /* the most responses that are evaluated */
+#define HIDDEN_MIN       4       /* shorter parts of a sent secret are not redacted */
+#define HIDDEN_MAX       512
+#define IS_PRINTABLE(c)  ((c) >= ' ' && (c) <= '~')
 
 struct udp_state {
 	struct check *check;
 	struct datagram_exchange exchange;
 	struct buf send;
-	int judged;
-	/* What was wrong with the first answer; REASON_OK: there was none. */
+	int n_responses;
+	/* What was wrong with the first response; REASON_OK: there was none. */
 	enum reason reason;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 };
 
-/* A server may repeat what it was sent. The parts of a secret that can be read are hidden then, since
- * the result has no escapes. */
-static void hide(const struct udp_state *s)
+/* A server may echo what it was sent. So each printable part of a secret is redacted separately,
+ * since the result does not show the other bytes as escapes. */
+static void redact_sent_secret(const struct udp_state *s)
 {
 	char part[HIDDEN_MAX];
 	size_t n = 0;
@@ -60,14 +60,14 @@ static void hide(const struct udp_state *s)
 
 /* ---- the exchange */
 
-static const void *udp_ask(void *arg, struct exchange_attempt *a UNUSED, size_t *n)
+static const void *udp_make_request(void *arg, struct exchange_attempt *a UNUSED, size_t *n)
 {
 	const struct udp_state *s = arg;
 	*n = s->send.size_bytes;
 	return buf_text(&s->send);
 }
 
-/* Searches TEXT as it stands, and with the escapes of request.send. */
+/* Searches for TEXT literally, and with its escapes decoded as in request.send. */
 static enum pattern_found find_text(const char *text, const void *data, size_t n)
 {
 	struct buf bytes;
@@ -137,7 +137,7 @@ static void succeed(struct udp_state *s, const struct exchange_attempt *a, size_
 		a->tries > 1 ? "; the datagram was retransmitted" : "");
 }
 
-static void udp_take(void *arg, struct exchange_attempt *a, const void *data, size_t n)
+static void udp_on_receive(void *arg, struct exchange_attempt *a, const void *data, size_t n)
 {
 	struct udp_state *s = arg;
 	char detail[RESULT_DETAIL_MAX_BYTES];
@@ -148,15 +148,16 @@ static void udp_take(void *arg, struct exchange_attempt *a, const void *data, si
 		return;
 	}
 	bool is_final = reason != REASON_CONTENT_MISSING;
-	if (s->judged++ == 0 || is_final) {
+	if (s->n_responses++ == 0 || is_final) {
 		free(s->check->result.body_excerpt);
 		s->check->result.body_excerpt = utf8_clean(data, n, BODY_EXCERPT_MAX_BYTES);
 		s->reason = reason;
 		snprintf(s->detail, sizeof(s->detail), "%s", detail);
 		s->check->result.bytes = (int64_t)n;
-		exchange_finish_within(a, waits_stretch(ANOTHER_US, s->check->monitor->timeout_ms));
+		exchange_finish_within(
+			a, waits_stretch(NEXT_RESPONSE_US, s->check->monitor->timeout_ms));
 	}
-	if (s->judged == JUDGED_MAX || is_final)
+	if (s->n_responses == RESPONSES_MAX || is_final)
 		check_end(s->check, s->reason, "%s", s->detail);
 }
 
@@ -173,7 +174,7 @@ static void udp_failed(void *arg, const struct exchange_attempt *a)
 }
 
 static const struct exchange_client client = {
-	.ask = udp_ask, .take = udp_take, .failed = udp_failed};
+	.make_request = udp_make_request, .on_receive = udp_on_receive, .failed = udp_failed};
 
 /* ---- start, stop */
 
@@ -191,7 +192,7 @@ static void udp_start(struct check *check)
 		return;
 	}
 	if (m->request->send.secret != NULL)
-		hide(s);
+		redact_sent_secret(s);
 	s->exchange.silence_us = m->expect->silence ? waits_stretch(SILENCE_US, m->timeout_ms) : 0;
 	if (net_split_target(m->target, host, &port) == 0)
 		exchange_start(&s->exchange, check, host, port, &client, s);

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * websocket: checks that a server changes to the WebSocket protocol (RFC 6455). If the monitor says so,
- * a text is sent, and a message has to come that is as expected. Others before it are skipped, since many
- * servers greet, or send news. At the end the connection is closed as the protocol wants it, so that
- * the server has nothing to complain about.
+ * websocket: checks that a server changes to the WebSocket protocol (RFC 6455). If the monitor has a text, it is sent, and a message must arrive that meets the expectations. Earlier ones are skipped, since many servers send a greeting or updates. At the end the connection is closed with a close frame, so that the server logs no error.
  *
  * The handshake is a request of http_chain.c, so that certificates, log-ins, proxies and the address
  * policy are those of HTTP checks.
@@ -27,15 +24,15 @@
 #include <string.h>
 #include <strings.h>
 
-#define KEY_BYTES      16
-#define KEY_SIZE       25 /* in base64, and NUL */
-#define ACCEPT_SIZE    29 /* SHA-1 in base64, and NUL */
-#define MAGIC          "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
-#define PIECE_BYTES    16384      /* of a message, on their way from the reader to the body */
-#define JUDGED_MAX     1000       /* messages */
-#define JUDGING_MAX_US 1000000    /* processor time for all of them */
-#define CLOSE_OK       "\x03\xe8" /* 1000 */
-#define SHOWN_MAX      80
+#define KEY_BYTES         16
+#define KEY_SIZE          25 /* in base64, and NUL */
+#define ACCEPT_SIZE       29 /* SHA-1 in base64, and NUL */
+#define MAGIC             "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
+#define PIECE_BYTES       16384      /* of a message, on their way from the reader to the body */
+#define MESSAGES_MAX      1000       /* messages */
+#define EVALUATION_MAX_US 1000000    /* processor time for all of them */
+#define CLOSE_OK          "\x03\xe8" /* 1000 */
+#define SHOWN_MAX         80
 /* What may wait to be sent: the text, and pongs. */
 #define OUT_MAX_BYTES (SEND_MAX_BYTES + 4096)
 
@@ -46,15 +43,15 @@ struct websocket_state {
 	struct websocket_reader reader;
 	struct buf out;
 	size_t sent;
-	/* The last ping that has no answer yet. */
+	/* The last ping that has no pong yet. */
 	bool pinged;
 	char ping[WEBSOCKET_CONTROL_MAX];
 	size_t ping_bytes;
 	bool closing; /* the close frame is written, or the server has closed */
-	int judged;
-	int64_t judged_us;
+	int n_evaluated;
+	int64_t evaluation_us;
 	size_t message_bytes; /* of the message that is as expected */
-	/* What came of the talk; OK: what was expected, or nothing has come yet. */
+	/* The outcome of the exchange; OK: the expected message has arrived, or none yet. */
 	enum reason reason;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 };
@@ -69,7 +66,7 @@ static void make_key(char key[KEY_SIZE])
 	base64_encode(key, bytes, sizeof(bytes));
 }
 
-/* The only right answer to KEY. It shows that the server knows the protocol. */
+/* The Sec-WebSocket-Accept value for KEY. It shows that the server supports the protocol. */
 static void accept_of(const char *key, char out[ACCEPT_SIZE])
 {
 	char text[KEY_SIZE + sizeof(MAGIC)];
@@ -80,7 +77,7 @@ static void accept_of(const char *key, char out[ACCEPT_SIZE])
 	base64_encode(out, digest, n);
 }
 
-/* Headers that were copied from a browser include those of its own handshake, which servers refuse to get twice. With its
+/* Headers that were copied from a browser include those of its own handshake, which servers reject as duplicates. With its
  * extensions they would compress their messages. */
 static bool is_of_handshake(const char *name)
 {
@@ -108,7 +105,7 @@ static void make_headers(struct websocket_state *s, const struct pairs *own)
 			pairs_add(&s->headers, own->item[i].name, mem_strdup(own->item[i].value));
 }
 
-/* ---- the talk */
+/* ---- the exchange of messages */
 
 static bool expects_message(const struct monitor *m)
 {
@@ -125,7 +122,7 @@ static void write_frame(
 	(void)!websocket_write(&s->out, opcode, data, n, mask);
 }
 
-static void close_politely(struct websocket_state *s)
+static void send_close_frame(struct websocket_state *s)
 {
 	if (!s->closing)
 		write_frame(s, WEBSOCKET_CLOSE, CLOSE_OK, 2);
@@ -136,7 +133,7 @@ static void fail(struct websocket_state *s, enum reason reason, const char *deta
 {
 	s->reason = reason;
 	snprintf(s->detail, sizeof(s->detail), "%s", detail);
-	close_politely(s);
+	send_close_frame(s);
 }
 
 /* Counts a message that is not the expected one, which the check skips. */
@@ -144,15 +141,15 @@ static void skip_message(struct websocket_state *s)
 {
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	http_hop_begin_body(&s->chain.hop);
-	if (++s->judged < JUDGED_MAX && s->judged_us < JUDGING_MAX_US)
+	if (++s->n_evaluated < MESSAGES_MAX && s->evaluation_us < EVALUATION_MAX_US)
 		return;
 	snprintf(detail, sizeof(detail),
 		"none of %d messages is as expected, and the limit is %d messages or 1 s of evaluation; the first one: %.130s",
-		s->judged, JUDGED_MAX, s->detail);
+		s->n_evaluated, MESSAGES_MAX, s->detail);
 	fail(s, REASON_INTERNAL_LIMIT, detail);
 }
 
-static void judge_message(struct websocket_state *s)
+static void evaluate_message(struct websocket_state *s)
 {
 	struct check *check = s->chain.check;
 	struct http_body *body = &s->chain.hop.body;
@@ -160,21 +157,21 @@ static void judge_message(struct websocket_state *s)
 	double value;
 	int64_t began_us = clock_spent_us();
 	enum reason reason = http_body_judge(body, &value, detail);
-	s->judged_us += clock_spent_us() - began_us;
-	/* A message that is forbidden is not made good by a later one. */
+	s->evaluation_us += clock_spent_us() - began_us;
+	/* A forbidden message is final: a later one cannot make the check succeed. */
 	bool is_final = reason != REASON_CONTENT_MISSING;
 	if (reason == REASON_OK) {
 		s->reason = REASON_OK;
 		s->message_bytes = body->bytes;
 		mem_set(&check->result.body_excerpt, NULL);
-	} else if (s->judged == 0 || is_final) {
+	} else if (s->n_evaluated == 0 || is_final) {
 		s->reason = reason;
 		snprintf(s->detail, sizeof(s->detail), "%s", detail);
 		free(check->result.body_excerpt);
 		check->result.body_excerpt = http_body_excerpt(body);
 	}
 	if (is_final)
-		close_politely(s);
+		send_close_frame(s);
 	else
 		skip_message(s);
 }
@@ -203,7 +200,7 @@ static void server_closed(struct websocket_state *s)
 	if (s->reason == REASON_OK)
 		fail(s, REASON_WEBSOCKET_CLOSED, detail);
 	else
-		close_politely(s);
+		send_close_frame(s);
 }
 
 static void begin(struct websocket_state *s)
@@ -214,7 +211,7 @@ static void begin(struct websocket_state *s)
 	if (text != NULL)
 		write_frame(s, WEBSOCKET_TEXT, text, strlen(text));
 	if (!expects_message(m))
-		close_politely(s);
+		send_close_frame(s);
 }
 
 static void note_ping(struct websocket_state *s)
@@ -224,16 +221,16 @@ static void note_ping(struct websocket_state *s)
 	memcpy(s->ping, s->reader.control, s->ping_bytes);
 }
 
-/* Of several pings that have come at once, only the last one needs an answer (RFC 6455, section 5.5.3). A server that floods with them cannot
+/* Of several pings that have come at once, only the last one needs a pong (RFC 6455, section 5.5.3). A server that floods with them cannot
  * keep the probe busy. */
-static void answer_ping(struct websocket_state *s)
+static void send_pong(struct websocket_state *s)
 {
 	if (s->pinged && !s->closing)
 		write_frame(s, WEBSOCKET_PONG, s->ping, s->ping_bytes);
 	s->pinged = false;
 }
 
-static void talk_take(void *arg, const char *data, size_t n)
+static void upgraded_receive(void *arg, const char *data, size_t n)
 {
 	struct websocket_state *s = arg;
 	if (n == 0)
@@ -243,7 +240,7 @@ static void talk_take(void *arg, const char *data, size_t n)
 		case WEBSOCKET_MORE:
 			break;
 		case WEBSOCKET_MESSAGE:
-			judge_message(s);
+			evaluate_message(s);
 			break;
 		case WEBSOCKET_PINGED:
 			note_ping(s);
@@ -258,10 +255,10 @@ static void talk_take(void *arg, const char *data, size_t n)
 			break;
 		}
 	}
-	answer_ping(s);
+	send_pong(s);
 }
 
-static size_t talk_send(void *arg, char *out, size_t room)
+static size_t upgraded_send(void *arg, char *out, size_t room)
 {
 	struct websocket_state *s = arg;
 	size_t left = s->out.size_bytes - s->sent, n = left < room ? left : room;
@@ -276,14 +273,14 @@ static size_t talk_send(void *arg, char *out, size_t room)
 	return n;
 }
 
-static bool talk_is_over(void *arg)
+static bool upgraded_is_over(void *arg)
 {
 	const struct websocket_state *s = arg;
 	return s->closing && s->out.size_bytes == 0;
 }
 
 static const struct http_upgrade talk = {
-	.take = talk_take, .send = talk_send, .is_over = talk_is_over};
+	.receive = upgraded_receive, .send = upgraded_send, .is_over = upgraded_is_over};
 
 /* ---- the end */
 
@@ -296,7 +293,7 @@ static void succeed(struct check *check, const struct websocket_state *s)
 		check_end(check, REASON_OK, "the server supports the WebSocket protocol");
 }
 
-static void judge(struct check *check, struct websocket_state *s)
+static void evaluate_session(struct check *check, struct websocket_state *s)
 {
 	const struct http_hop *hop = &s->chain.hop;
 	char *accept = http_hop_header(hop, "Sec-WebSocket-Accept"), wanted[ACCEPT_SIZE];
@@ -324,11 +321,11 @@ static void on_end(
 {
 	struct websocket_state *s = check->state;
 	/* After the status 101 the server may end the connection in any way. */
-	bool talked = chain->hop.talks && reason != REASON_HTTP_TOO_LARGE &&
-		      reason_class(reason) != REASON_CLASS_INTERNAL;
+	bool was_upgraded = chain->hop.talks && reason != REASON_HTTP_TOO_LARGE &&
+			    reason_class(reason) != REASON_CLASS_INTERNAL;
 	http_chain_judge(chain, reason == REASON_OK);
-	if (reason == REASON_OK || talked)
-		judge(check, s);
+	if (reason == REASON_OK || was_upgraded)
+		evaluate_session(check, s);
 	else
 		check_end(check, reason, "%s", detail != NULL ? detail : reason_text_en(reason));
 }
@@ -372,7 +369,7 @@ static enum reason websocket_expired(struct check *check)
 	if (s->reason != REASON_OK)
 		check_end(check, REASON_CONTENT_TIMEOUT,
 			"%d message%s arrived, and none is as expected; the first one: %.160s",
-			s->judged, PLURAL_S(s->judged), s->detail);
+			s->n_evaluated, PLURAL_S(s->n_evaluated), s->detail);
 	else
 		check_end(check, REASON_CONTENT_TIMEOUT, "no message arrived in time");
 	return REASON_CONTENT_TIMEOUT;

@@ -95,8 +95,8 @@ static enum websocket_event end_frame(struct websocket_reader *r)
 	return WEBSOCKET_MESSAGE;
 }
 
-/* Takes some of the N bytes at DATA. Returns how many; -1: there is no room for them. */
-static int64_t take_content(struct websocket_reader *r, const char *data, size_t n)
+/* Consumes up to N bytes at DATA. Returns how many, or -1 if the message exceeds its limit. */
+static int64_t consume_payload(struct websocket_reader *r, const char *data, size_t n)
 {
 	n = n < r->left ? n : (size_t)r->left;
 	if (is_control(r)) {
@@ -126,7 +126,7 @@ enum websocket_event websocket_read(struct websocket_reader *r, const char **dat
 				return WEBSOCKET_INVALID;
 			begin_frame(r);
 		} else {
-			int64_t taken = take_content(r, *data, *n);
+			int64_t taken = consume_payload(r, *data, *n);
 
 			if (taken == -1)
 				return WEBSOCKET_TOO_LARGE;

@@ -46,7 +46,7 @@ struct websocket_reader {
 
 void websocket_reader_init(struct websocket_reader *r, size_t max_bytes);
 void websocket_reader_clear(struct websocket_reader *r);
-/* Reads from *DATA up to the next event, and moves *DATA and *N behind it. After TOO_LARGE and INVALID
+/* Reads from *DATA up to the next event, and advances *DATA and *N past it. After TOO_LARGE and INVALID
  * nothing more can be read. */
 enum websocket_event websocket_read(struct websocket_reader *r, const char **data, size_t *n);
 /* The code with which the server has closed; 0: it has given none. */

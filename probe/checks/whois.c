@@ -22,7 +22,7 @@ static void fail(struct whois *w, const char *error)
 	w->done(w->arg, NULL, error);
 }
 
-static void take_response(struct whois *w)
+static void handle_whois_response(struct whois *w)
 {
 	struct whois_response r;
 
@@ -50,7 +50,7 @@ static void on_readable(void *arg, int fd, int what UNUSED)
 		return;
 	ssize_t n = recv(fd, data, sizeof(data), 0);
 	if (n == 0)
-		take_response(w);
+		handle_whois_response(w);
 	else if (n == -1 && errno != EAGAIN && errno != EINTR)
 		fail(w, strerror(errno));
 	else if (n > 0 && buf_add(&w->response, data, (size_t)n) == -1)

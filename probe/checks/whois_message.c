@@ -69,7 +69,7 @@ static const char *split_line(char *line, const char **value)
 }
 
 /* Only the beginning of a line counts, since terms of use have such words, too. */
-static bool says_unregistered(const char *line, const char *domain)
+static bool is_unregistered_phrase(const char *line, const char *domain)
 {
 	static const char *const phrases[] = {"no match", "not found", "no entries found",
 		"error:101: no entries found", "no data found", "no object found", "nothing found",
@@ -107,7 +107,7 @@ static int64_t parse_date(const char *text, const char *domain)
 	return registration_parse_date(iso);
 }
 
-static void take_date(
+static void parse_date_field(
 	struct whois_response *r, const char *value, const char *domain, int64_t *wall_ms)
 {
 	if (*wall_ms != UNSET) /* later dates are those of contacts or options */
@@ -116,7 +116,7 @@ static void take_date(
 	r->unreadable_date |= *wall_ms == UNSET && strpbrk(value, "0123456789") != NULL;
 }
 
-static void take_status(struct whois_response *r, const char *value, const char *domain)
+static void parse_status_field(struct whois_response *r, const char *value, const char *domain)
 {
 	const char *date = strchr(value, '(');
 
@@ -125,28 +125,28 @@ static void take_status(struct whois_response *r, const char *value, const char 
 	registration_add_status(&r->facts, value);
 	/* Domains such as co.jp have their expiry date here: "Connected (2027/03/31)". */
 	if (date != NULL && is_under(domain, "jp"))
-		take_date(r, date + 1, domain, &r->facts.ends_wall_ms);
+		parse_date_field(r, date + 1, domain, &r->facts.ends_wall_ms);
 }
 
-static void take_field(
+static void parse_whois_field(
 	struct whois_response *r, const char *key, const char *value, const char *domain)
 {
 	if (IS_ONE_OF(key, "status", "state", "domain status", "registration status"))
-		take_status(r, value, domain);
+		parse_status_field(r, value, domain);
 	else if (IS_ONE_OF(key, "registry expiry date", "expiry date", "expiration date",
 			 "expiration time", "expire date", "expire-date", "expires", "expires on",
 			 "expire", "expiry", "paid-till", "renewal date", "valid until",
 			 "domain expires", "domain expiration date", "record expires on",
 			 "record will expire on"))
-		take_date(r, value, domain, &r->facts.ends_wall_ms);
+		parse_date_field(r, value, domain, &r->facts.ends_wall_ms);
 	else if (strcmp(key, "registrar registration expiration date") == 0)
-		take_date(r, value, domain, &r->facts.registrar_ends_wall_ms);
+		parse_date_field(r, value, domain, &r->facts.registrar_ends_wall_ms);
 	else if (IS_ONE_OF(key, "refer", "whois") && r->referral[0] == '\0')
 		snprintf(r->referral, sizeof(r->referral), "%s", value);
 }
 
 /* Whether TEXT is DOMAIN. Some registries show an international domain in its own letters only. */
-static bool names(const char *text, const char *domain)
+static bool is_same_domain(const char *text, const char *domain)
 {
 	size_t n = strlen(domain);
 
@@ -155,12 +155,12 @@ static bool names(const char *text, const char *domain)
 	return strstr(domain, "xn--") != NULL && strchr(text, '.') != NULL;
 }
 
-static void take_line(struct whois_response *r, char *line, const char *domain)
+static void parse_whois_line(struct whois_response *r, char *line, const char *domain)
 {
 	const char *key, *value;
 	size_t n = strlen(domain);
 
-	if (!r->found && says_unregistered(line, domain))
+	if (!r->found && is_unregistered_phrase(line, domain))
 		r->unregistered = true;
 	/* The name is on the line below its key. */
 	if (strncmp(line, domain, n) == 0 && IS_ONE_OF(line + n, "", " is active"))
@@ -170,9 +170,9 @@ static void take_line(struct whois_response *r, char *line, const char *domain)
 	if (IS_ONE_OF(
 		    key, "domain", "domain name", "domainname", "domain-name", "** domain name") ||
 		(strcmp(key, "name") == 0 && is_under(domain, "ee")))
-		r->found |= names(value, domain);
+		r->found |= is_same_domain(value, domain);
 	else
-		take_field(r, key, value, domain);
+		parse_whois_field(r, key, value, domain);
 }
 
 void whois_response_read(const char *data, size_t n, const char *domain, struct whois_response *out)
@@ -184,7 +184,7 @@ void whois_response_read(const char *data, size_t n, const char *domain, struct 
 		const char *end = memchr(data + at, '\n', n - at);
 		length = end != NULL ? (size_t)(end - data) - at : n - at;
 		copy_line(data + at, length, line);
-		take_line(out, line, domain);
+		parse_whois_line(out, line, domain);
 	}
 	if (out->found && out->facts.ends_wall_ms != UNSET)
 		out->unregistered = false;

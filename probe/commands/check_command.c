@@ -60,7 +60,7 @@ static enum check_command_exit check_command_status(const struct check_command *
 	return any ? worst : CHECK_COMMAND_UNKNOWN;
 }
 
-bool check_command_is_lone(const struct check_command *o)
+bool check_command_is_single(const struct check_command *o)
 {
 	return o->n_jobs == 1 && o->count == 1;
 }
@@ -103,7 +103,7 @@ static void done_cb(void *arg, struct job *job, struct result *result)
  * messages are more detailed. */
 static void start(struct check_command *o, struct job *job)
 {
-	enum restriction restriction = bounds_judge(&o->conf, &o->policy, job->monitor);
+	enum restriction restriction = bounds_check(&o->conf, &o->policy, job->monitor);
 	struct result result;
 	if (restriction == RESTRICTION_NONE || restriction == RESTRICTION_ADDRESS ||
 		restriction == RESTRICTION_PORT) {
@@ -111,7 +111,7 @@ static void start(struct check_command *o, struct job *job)
 		engine_run(o->engine, job, 0, done_cb, o);
 		return;
 	}
-	bounds_refuse(&o->conf, &result, job, 0, restriction);
+	bounds_forbidden_result(&o->conf, &result, job, 0, restriction);
 	deliver(o, job, &result);
 	schema_clear(&result_schema, &result);
 }
@@ -168,7 +168,7 @@ static void run(struct check_command *o)
 	loop_signal_stop(&on_term);
 }
 
-/* Returns 0, or -1 with errno. The check's own status stands if the browser has taken no picture. */
+/* Returns 0, or -1 with errno. The check's own exit status applies if the browser has taken no picture. */
 static int save_picture(struct check_command *o, const char *path)
 {
 	const struct screenshot *shot = screenshots_find(o->engine, &o->job[0]->monitor->id);
@@ -189,13 +189,13 @@ static int check_all(struct check_command *o)
 	struct engine_limits limits = bounds_limits(&o->conf);
 	const char *picture = args_value(&o->args, "picture");
 	if (picture != NULL &&
-		(!check_command_is_lone(o) || o->job[0]->monitor->type != CHECK_BROWSER))
-		return check_command_complain(
+		(!check_command_is_single(o) || o->job[0]->monitor->type != CHECK_BROWSER))
+		return check_command_error(
 			o, "--picture: accepted with a single check of type browser");
 	o->loop = loop_new();
 	o->engine = engine_new(o->loop, &o->policy, &limits);
 	if (o->engine == NULL)
-		return check_command_complain(o, "the checks could not be set up, see above");
+		return check_command_error(o, "the checks could not be set up, see above");
 	resolver_set_servers(engine_resolver(o->engine), &o->conf.name_servers);
 	engine_set_proxies(o->engine, &o->conf.proxies);
 	o->programs = bounds_open_programs(&o->conf, o->loop);
@@ -209,9 +209,9 @@ static int check_all(struct check_command *o)
 	run(o);
 	o->form->end(o);
 	if (!o->unread && (fflush(o->out) == EOF || ferror(o->out)))
-		return check_command_complain(o, "the results could not be written");
+		return check_command_error(o, "the results could not be written");
 	if (picture != NULL && save_picture(o, picture) == -1)
-		return check_command_complain(o, "--picture: %s: %s", picture, strerror(errno));
+		return check_command_error(o, "--picture: %s: %s", picture, strerror(errno));
 	return o->form == &check_command_nagios ? (int)o->plugin.worst
 						: (int)check_command_status(o);
 }
@@ -241,7 +241,7 @@ int check_command_main(int n, char *const *words, FILE *out, FILE *err)
 	o.utf8 = strcmp(nl_langinfo(CODESET), "UTF-8") == 0;
 	setlocale(LC_CTYPE, "C.UTF-8"); /* for the width of characters */
 	log_set_level(LOG_LEVEL_ERROR);
-	int status = check_command_read_words(&o, n, words);
+	int status = check_command_parse_args(&o, n, words);
 	if (status == -1)
 		status = check_command_make_jobs(&o);
 	if (status == -1)

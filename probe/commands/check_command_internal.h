@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Private to `quorate-probe check`: the words of the command line become jobs, jobs become results,
+/* Private to `quorate-probe check`: the arguments become jobs, jobs become results,
  * and results are printed. */
 #ifndef QUORATE_PROBE_CHECK_COMMAND_INTERNAL_H
 #define QUORATE_PROBE_CHECK_COMMAND_INTERNAL_H
@@ -14,7 +14,7 @@
 
 struct check_command;
 
-/* A form of output. Each result is printed when it arrives; `begin` and `end` are called once. */
+/* An output format. Each result is printed when it arrives; `begin` and `end` are called once. */
 struct check_command_form {
 	const char *name;
 	void (*begin)(struct check_command *o); /* NULL: nothing to do */
@@ -40,7 +40,7 @@ struct check_command_secret {
 
 struct check_command {
 	FILE *out, *err;
-	struct aliases *aliases; /* the words of the command line, into which `args` points */
+	struct aliases *aliases; /* the translated arguments, into which `args` points */
 	struct args args;
 	struct monitor_options *options;
 
@@ -69,7 +69,7 @@ struct check_command {
 	size_t next; /* index of the next job in this turn */
 	int64_t turn, turn_began_at_ms, in_flight, sequence;
 	bool stopped;
-	bool unread; /* the reader of the output has gone */
+	bool unread; /* the reader has closed the output pipe */
 
 	/* The results: */
 	int64_t found[4]; /* number of results by enum check_command_exit */
@@ -80,11 +80,11 @@ struct check_command {
 	struct check_command_plugin plugin;
 };
 
-/* Prints a message for people ("quorate-probe check: …") or in the form of a plugin. Returns
+/* Prints an error, as text ("quorate-probe: check: …") or in the format of a plugin. Returns
  * CHECK_COMMAND_UNKNOWN. */
-int check_command_complain(struct check_command *o, const char *format, ...) PRINTF_LIKE(2, 3);
-/* Reads the words of the command line. Returns -1 to continue, otherwise the exit status. */
-int check_command_read_words(struct check_command *o, int n, char *const *words);
+int check_command_error(struct check_command *o, const char *format, ...) PRINTF_LIKE(2, 3);
+/* Parses the command line. Returns -1 to continue, otherwise the exit status. */
+int check_command_parse_args(struct check_command *o, int n, char *const *words);
 /* Reads the probe's configuration, and makes jobs from the operands or the file. Returns -1 to
  * continue, otherwise the exit status. */
 int check_command_make_jobs(struct check_command *o);
@@ -101,7 +101,7 @@ enum check_command_exit check_command_exit_of(const struct result *result);
 /* Returns the worse of two statuses. */
 enum check_command_exit check_command_worse(enum check_command_exit a, enum check_command_exit b);
 /* Whether there is only one check, so that its result is printed in detail. */
-bool check_command_is_lone(const struct check_command *o);
+bool check_command_is_single(const struct check_command *o);
 
 extern const struct check_command_form check_command_table, check_command_ndjson,
 	check_command_nagios;

@@ -20,12 +20,11 @@
 
 #define CONF_PATH "/etc/quorate/probe.yml"
 
-/* People have already seen what is wrong with FILE. A plugin prints a single line. */
-static int complained(struct check_command *o, const char *file)
+/* For errors in FILE that have been printed already. Only a plugin adds its single line. */
+static int fail_after_file_errors(struct check_command *o, const char *file)
 {
-	return o->form == &check_command_nagios
-		       ? check_command_complain(o, "%s cannot be used", file)
-		       : CHECK_COMMAND_UNKNOWN;
+	return o->form == &check_command_nagios ? check_command_error(o, "%s cannot be used", file)
+						: CHECK_COMMAND_UNKNOWN;
 }
 
 /* ---- the probe's configuration */
@@ -35,14 +34,14 @@ static int read_conf(struct check_command *o)
 	const char *path = args_value(&o->args, "config"), *cidr, *why;
 	char ignored[TOKEN_WHY_SIZE];
 	if (probe_conf_load_to(path ? path : CONF_PATH, !path, &o->conf, o->err) == -1)
-		return complained(o, path ? path : CONF_PATH);
+		return fail_after_file_errors(o, path ? path : CONF_PATH);
 	/* Adds the coordinator's addresses if the probe has joined and this user may read them. A
 	 * failure does not matter. */
 	(void)!join_state_complete(&o->conf, ignored);
 	bounds_policy(&o->conf, &o->policy);
 	for (int i = 0; (cidr = args_nth(&o->args, "allow", i)); i++)
 		if (policy_allow(&o->policy, cidr, &why) == -1)
-			return check_command_complain(
+			return check_command_error(
 				o, "--allow: '%s' cannot be used; accepted: %s", cidr, why);
 	if (o->concurrency > o->conf.in_flight_max)
 		o->concurrency = o->conf.in_flight_max;
@@ -51,7 +50,7 @@ static int read_conf(struct check_command *o)
 
 /* ---- jobs */
 
-/* Adds a job for M, which it takes over. M gets what the probe needs: an id, and an organization
+/* Adds a job for M, and takes ownership of its content. M gets what the probe needs: an id, and an organization
  * that the probe serves. */
 static void add_job(struct check_command *o, struct monitor *m)
 {
@@ -79,7 +78,7 @@ void check_command_drop_jobs(struct check_command *o)
 
 /* ---- from the command line */
 
-static int complain_kind(struct check_command *o, const char *word)
+static int report_bad_type(struct check_command *o, const char *word)
 {
 	char host[NET_HOST_SIZE];
 	const char *near = o->args.n_operands > 1
@@ -87,30 +86,30 @@ static int complain_kind(struct check_command *o, const char *word)
 				   : NULL;
 	int port;
 	if (near)
-		return check_command_complain(
+		return check_command_error(
 			o, "'%s' is not a type of check; did you mean '%s'?", word, near);
 	if (net_split_target(word, host, &port) == 0)
-		return check_command_complain(o,
+		return check_command_error(o,
 			"'%s': the type of check is missing; accepted: tcp %s, or a URL such as http://%s/",
 			word, word, word);
-	return check_command_complain(o,
+	return check_command_error(o,
 		"'%s': the type of check is missing; accepted: ping %s, dns %s, tcp HOST:PORT, or a URL such as https://%s/",
 		word, word, word, word);
 }
 
-/* Prints problems as those of the options that have set the values. */
-static int complain_problems(
+/* Prints PROBLEMS, each with the option that has set the value. */
+static int report_option_problems(
 	struct check_command *o, const char *target, const struct problems *problems)
 {
 	for (size_t i = 0; i < problems->n; i++) {
 		const char *path = problems->item[i].path;
 		const char *option = monitor_options_name(o->options, path);
 		if (option)
-			check_command_complain(o, "--%s: %s", option, problems->item[i].message);
+			check_command_error(o, "--%s: %s", option, problems->item[i].message);
 		else if (strcmp(path, "target") == 0)
-			check_command_complain(o, "%s", problems->item[i].message);
+			check_command_error(o, "%s", problems->item[i].message);
 		else
-			check_command_complain(o, "%s: %s%s%s", target, path, *path ? ": " : "",
+			check_command_error(o, "%s: %s%s%s", target, path, *path ? ": " : "",
 				problems->item[i].message);
 		if (o->form == &check_command_nagios)
 			break; /* a plugin prints a single line */
@@ -151,13 +150,13 @@ static int add_target(struct check_command *o, const char *kind, const char *tar
 	int status = -1;
 	json_t *in = describe(o, kind, target);
 	if (monitor_options_apply(o->options, &o->args, in, &wrong) == -1)
-		status = check_command_complain(o, "--%s: accepted: 'NAME: VALUE'", wrong);
+		status = check_command_error(o, "--%s: accepted: 'NAME: VALUE'", wrong);
 	else if (!json_object_get(in, "target")) /* json_string() accepts only UTF-8 */
-		status = check_command_complain(o, "a target is not text; accepted: UTF-8");
+		status = check_command_error(o, "a target is not text; accepted: UTF-8");
 	else if (monitor_decode(in, SCHEMA_STRICT, "", &m, &problems) == -1)
-		status = complain_problems(o, target, &problems);
+		status = report_option_problems(o, target, &problems);
 	else if (check_command_fill_secrets(o, &m, path, why))
-		status = check_command_complain(
+		status = check_command_error(
 			o, "--%s: %s", monitor_options_name(o->options, path), why);
 	json_decref(in);
 	if (status == -1)
@@ -172,18 +171,18 @@ static int add_targets(struct check_command *o)
 	const char *first = o->args.operand[0];
 	bool typed = check_kind_find(first) != -1;
 	if (check_traits(check_kind_find(first))->witnessed)
-		return check_command_complain(
+		return check_command_error(
 			o, "%s: no probe checks this; its job reports to the coordinator", first);
 	if (check_kind_find(first) == CHECK_JOURNEY)
-		return check_command_complain(o,
+		return check_command_error(o,
 			"journey: its steps are defined in a file; accepted: journey FILE, with a monitor as for 'quorate apply'");
 	if (typed && o->args.n_operands == 1)
-		return check_command_complain(
+		return check_command_error(
 			o, "%s: the target is missing; accepted: %s TARGET", first, first);
 	for (int i = typed; i < o->args.n_operands; i++) {
 		const char *word = o->args.operand[i];
 		if (!typed && !url_is_http(word))
-			return complain_kind(o, word);
+			return report_bad_type(o, word);
 		int status = add_target(o, typed ? first : "http", word);
 		if (status != -1)
 			return status;
@@ -197,7 +196,7 @@ static bool is_wanted(struct check_command *o, const struct monitor *m)
 {
 	if (o->only != -1 && m->type != o->only)
 		return false;
-	if (o->args.n_operands == o->names) /* no probe can check what reports by itself */
+	if (o->args.n_operands == o->names) /* no probe can check a heartbeat monitor */
 		return m->enabled && !check_traits(m->type)->witnessed;
 	for (int i = o->names; i < o->args.n_operands; i++)
 		if (strcmp(o->args.operand[i], m->name) == 0)
@@ -240,10 +239,9 @@ static int check_names(struct check_command *o, const json_t *monitors)
 		if (i < n)
 			continue;
 		const char *near = nearest_name(word, names, n);
-		status = near ? check_command_complain(o,
-					"%s has no monitor '%s'; did you mean '%s'?", o->file, word,
-					near)
-			      : check_command_complain(o, "%s has no monitor '%s'", o->file, word);
+		status = near ? check_command_error(o, "%s has no monitor '%s'; did you mean '%s'?",
+					o->file, word, near)
+			      : check_command_error(o, "%s has no monitor '%s'", o->file, word);
 	}
 	free(names);
 	return status;
@@ -265,9 +263,9 @@ static int add_file(struct check_command *o)
 			add_monitor(o, files, i, m);
 	if (files_complaints(files) > 0) {
 		files_print_complaints(files, o->err);
-		status = complained(o, path);
+		status = fail_after_file_errors(o, path);
 	} else if (status == -1 && o->n_jobs == 0) {
-		status = check_command_complain(o, "%s has no %s that is enabled", path,
+		status = check_command_error(o, "%s has no %s that is enabled", path,
 			o->only == -1 ? "monitor" : check_kind_names[o->only]);
 	}
 	files_free(files);
@@ -285,7 +283,7 @@ int check_command_make_jobs(struct check_command *o)
 	if (status == -1)
 		for (size_t i = 0; i < o->n_secrets; i++)
 			if (!o->secret[i].used)
-				return check_command_complain(o,
+				return check_command_error(o,
 					"--secret %s: none of these checks uses it",
 					o->secret[i].name);
 	return status;

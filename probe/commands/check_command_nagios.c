@@ -116,8 +116,8 @@ static void add_phases(const struct perf *p, const struct monitor *m, const stru
 	}
 }
 
-/* Few days are bad. "21:" means a warning outside of the range, that is, below 21 days. DAYS is rounded down, and so are scaled
- * thresholds. */
+/* The thresholds are lower limits: "21:" warns outside of that range, that is, below 21 days.
+ * The days are rounded down, and so are scaled thresholds. */
 static void add_days(const struct perf *p, const struct monitor *m, const struct certificate *c)
 {
 	struct certificate_limits t = certificate_limits_of(
@@ -195,7 +195,7 @@ static void add_ping(const struct perf *p, const struct monitor *m, const struct
 	fprintf(p->to, "%.3fms;;;;", (double)f->min_us / 1000);
 }
 
-/* Adds what was measured. If nothing answered, there is no response time. */
+/* Adds what was measured. Without a response, there is no response time. */
 static void add_perfdata(const struct perf *p, const struct monitor *m, const struct result *r)
 {
 	bool answered = r->status != UNSET || check_command_exit_of(r) <= CHECK_COMMAND_WARNING;
@@ -217,11 +217,11 @@ static void add_perfdata(const struct perf *p, const struct monitor *m, const st
 		add_days(p, m, &r->certificate);
 }
 
-/* ---- telling */
+/* ---- output */
 
 static void nagios_one(struct check_command *o, const struct job *job, const struct result *result)
 {
-	const char *name = check_command_is_lone(o) ? "" : job->monitor->name;
+	const char *name = check_command_is_single(o) ? "" : job->monitor->name;
 	struct perf perf = {.to = o->plugin.perfdata, .prefix = name};
 	char *line = state_line(job, result, name);
 	fprintf(o->plugin.lines, "%s%s", o->sequence > 1 ? "\n" : "", line);
@@ -251,7 +251,7 @@ static void nagios_end(struct check_command *o)
 	const char *bar = *p->perfdata_text ? " |" : ""; /* each value begins with a blank */
 	if (o->sequence == 0)
 		check_command_nagios_unknown(terminal_raw(o->out), "nothing was checked");
-	else if (check_command_is_lone(o))
+	else if (check_command_is_single(o))
 		fprintf(terminal_raw(o->out), "%s%s%s\n", p->lines_text, bar, p->perfdata_text);
 	else
 		fprintf(terminal_raw(o->out),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Prints results for people, and as NDJSON. A single check is shown in detail: verdict, time of
+ * Prints results as text, and as NDJSON. A single check is shown in detail: verdict, time of
  * each phase, redirects and certificate. Several checks have one line each, and a summary at the
  * end.
  */
@@ -263,13 +263,13 @@ static void print_chain(struct check_command *o, const struct certificate *c)
 
 static void print_connection(struct check_command *o, const struct certificate *c)
 {
-	char said[TIME_TEXT_SIZE];
+	char update_time[TIME_TEXT_SIZE];
 	char *text = mem_printf("%s%s%s%s%s", c->tls_version ? c->tls_version : "",
 		c->cipher ? ", " : "", c->cipher ? c->cipher : "", c->alpn ? ", " : "",
 		c->alpn ? c->alpn : "");
 	if (c->ocsp.status >= 0 && c->ocsp.this_update_wall_ms != UNSET) {
 		char *ocsp = mem_printf("%s, said on %.10s", ocsp_status_names[c->ocsp.status],
-			time_format(c->ocsp.this_update_wall_ms, said));
+			time_format(c->ocsp.this_update_wall_ms, update_time));
 		line(o, "revocation", ocsp);
 		free(ocsp);
 	} else if (c->ocsp.status >= 0) {
@@ -361,9 +361,9 @@ static void print_certificate(struct check_command *o, const struct certificate 
 	print_connection(o, c);
 }
 
-/* ---- one check at length */
+/* ---- one check in detail */
 
-static void print_answer(struct check_command *o, const struct result *r)
+static void print_response(struct check_command *o, const struct result *r)
 {
 	char text[TEXT_SIZE];
 	line(o, "address", r->address);
@@ -401,8 +401,8 @@ static void print_remedy(struct check_command *o, const struct monitor *m, const
 	char option[RESTRICTION_TEXT_SIZE], text[RESTRICTION_TEXT_SIZE + 32];
 	if (r->reason != REASON_INTERNAL_POLICY && r->reason != REASON_DNS_FORBIDDEN_ADDRESS)
 		return;
-	enum restriction restriction = bounds_judge(&o->conf, &o->policy, m);
-	/* bounds_judge() does not know the addresses of names, nor the ports of redirects. */
+	enum restriction restriction = bounds_check(&o->conf, &o->policy, m);
+	/* bounds_check() does not know the addresses of names, nor the ports of redirects. */
 	bool of_address = restriction == RESTRICTION_ADDRESS ||
 			  (restriction == RESTRICTION_NONE && o->policy.n_ports == 0);
 	if (of_address || r->reason == REASON_DNS_FORBIDDEN_ADDRESS) {
@@ -436,7 +436,7 @@ static void print_block(struct check_command *o, const struct job *job, const st
 		free(text);
 	}
 	print_remedy(o, m, r);
-	print_answer(o, r);
+	print_response(o, r);
 	print_ping(o, &r->ping);
 	print_dns(o, &r->dns);
 	print_failed_requests(o, &r->failed_requests);
@@ -482,11 +482,11 @@ static void table_one(struct check_command *o, const struct job *job, const stru
 {
 	if (args_has(&o->args, "explain") || (o->details && o->sequence > 1))
 		fputc('\n', o->out);
-	if (check_command_is_lone(o) || o->details)
+	if (check_command_is_single(o) || o->details)
 		print_block(o, job, result);
 	else
 		print_line(o, job, result);
-	if (args_has(&o->args, "explain") && !check_command_is_lone(o))
+	if (args_has(&o->args, "explain") && !check_command_is_single(o))
 		fputc('\n', o->out);
 }
 
@@ -502,7 +502,7 @@ static void table_end(struct check_command *o)
 {
 	const char *separator = ": ";
 	int64_t all = 0;
-	if (check_command_is_lone(o))
+	if (check_command_is_single(o))
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(o->found); i++)
 		all += o->found[i];

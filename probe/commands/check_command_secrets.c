@@ -16,13 +16,13 @@ static int read_one(struct check_command *o, const char *word)
 	int status = -1;
 	struct check_command_secret secret = {.name = name};
 	if (!strchr(word, '=') || !*file)
-		status = check_command_complain(
+		status = check_command_error(
 			o, "--secret: '%s' names no file; accepted: --secret NAME=FILE", name);
 	else if (secret_name_check(&name, &accepted))
-		status = check_command_complain(
+		status = check_command_error(
 			o, "--secret: '%s' cannot be used; accepted: %s", name, accepted);
 	else if (secret_value_read("secret file", file, &secret.value, why))
-		status = check_command_complain(o, "--secret %s: %s", name, why);
+		status = check_command_error(o, "--secret %s: %s", name, why);
 	if (status != -1) {
 		free(name);
 		return status;

@@ -47,7 +47,7 @@ static const struct cli_option own_options[] = {
 static const struct check_command_form *const forms[] = {
 	&check_command_table, &check_command_ndjson, &check_command_nagios};
 
-int check_command_complain(struct check_command *o, const char *format, ...)
+int check_command_error(struct check_command *o, const char *format, ...)
 {
 	va_list arguments;
 	va_start(arguments, format);
@@ -64,9 +64,9 @@ int check_command_complain(struct check_command *o, const char *format, ...)
 	return CHECK_COMMAND_UNKNOWN;
 }
 
-/* Whether the words are "help" or "help TYPE". That cannot be a target, because a single target is
+/* Whether the operands are "help" or "help TYPE". That cannot be a target, because a single target is
  * a URL. */
-static bool says_help(const struct check_command *o)
+static bool is_help_operand(const struct check_command *o)
 {
 	return o->args.n_operands > 0 && !args_has(&o->args, "file") &&
 	       strcmp(o->args.operand[0], "help") == 0;
@@ -75,7 +75,7 @@ static bool says_help(const struct check_command *o)
 /* Returns the check type that is named, or -1. */
 static int named_kind(const struct check_command *o)
 {
-	int at = says_help(o) ? 1 : 0;
+	int at = is_help_operand(o) ? 1 : 0;
 	return o->args.n_operands > at ? check_kind_find(o->args.operand[at]) : -1;
 }
 
@@ -120,8 +120,8 @@ static void check_command_print_help(struct check_command *o)
 		o->out);
 }
 
-/* Looks for the output form of a plugin first, because messages about other words depend on it. */
-static void look_for_nagios(struct check_command *o, int n, char *const *words)
+/* Detects the plugin output format first, because it determines how errors about other arguments are printed. */
+static void detect_nagios_output(struct check_command *o, int n, char *const *words)
 {
 	for (int i = 0; i < n; i++)
 		if (strcmp(words[i], "-onagios") == 0 || strcmp(words[i], "--output=nagios") == 0 ||
@@ -142,8 +142,7 @@ static int read_form(struct check_command *o)
 		o->form = forms[i];
 		return -1;
 	}
-	return name ? check_command_complain(o, "-o %s: accepted: table, ndjson or nagios", name)
-		    : -1;
+	return name ? check_command_error(o, "-o %s: accepted: table, ndjson or nagios", name) : -1;
 }
 
 static int read_number(
@@ -157,7 +156,7 @@ static int read_number(
 	*out = strtoll(text, &end, 10);
 	if (*text && !*end && *out >= 1 && *out <= max)
 		return -1;
-	return check_command_complain(o,
+	return check_command_error(o,
 		"--%s: '%s' cannot be used; accepted: a number from 1 to %lld", name, text,
 		(long long)max);
 }
@@ -169,7 +168,7 @@ static int read_interval(struct check_command *o)
 	if (!text || (duration_parse(text, &o->interval_ms) == 0 && o->interval_ms >= 100 &&
 			     o->interval_ms <= INTERVAL_MAX_MS))
 		return -1;
-	return check_command_complain(
+	return check_command_error(
 		o, "--interval: '%s' cannot be used; accepted: a duration from 100ms to 24h", text);
 }
 
@@ -188,24 +187,24 @@ static void find_file(struct check_command *o)
 	o->details = true;
 }
 
-/* Refuses options that exclude each other. */
+/* Rejects options that exclude each other. */
 static int read_combination(struct check_command *o)
 {
 	const char *of_check = monitor_options_given(o->options, &o->args);
 	if (args_has(&o->args, "ipv4") && args_has(&o->args, "ipv6"))
-		return check_command_complain(o, "-4 and -6: accepted: one of them");
+		return check_command_error(o, "-4 and -6: accepted: one of them");
 	if (o->file != NULL &&
 		(of_check || args_has(&o->args, "ipv4") || args_has(&o->args, "ipv6")))
-		return check_command_complain(o,
+		return check_command_error(o,
 			"--%s: with -f the options of a check belong in the file, as 'request' and 'expect' of its monitors",
 			of_check                     ? of_check
 			: args_has(&o->args, "ipv4") ? "ipv4"
 						     : "ipv6");
 	if (o->file == NULL && o->args.n_operands == 0)
-		return check_command_complain(o,
+		return check_command_error(o,
 			"the target is missing; accepted: a URL, TYPE TARGET, or -f FILE; see --help");
 	if (args_has(&o->args, "explain") && !o->form->step)
-		return check_command_complain(o, "--explain: accepted with -o table and -o ndjson");
+		return check_command_error(o, "--explain: accepted with -o table and -o ndjson");
 	return -1;
 }
 
@@ -226,26 +225,26 @@ static void warn_of_unused(struct check_command *o)
 		fprintf(o->err, WARNING "--details has no effect with -o %s\n", o->form->name);
 }
 
-int check_command_read_words(struct check_command *o, int n, char *const *words)
+int check_command_parse_args(struct check_command *o, int n, char *const *words)
 {
 	const char *why;
 	int status;
 	o->form = &check_command_table;
-	look_for_nagios(o, n, words);
+	detect_nagios_output(o, n, words);
 	o->aliases = aliases_new(
 		ALIASES_OF_CHECK, own_options, monitor_options_table(o->options), n, words);
 	if (aliases_problem(o->aliases) != NULL)
-		return check_command_complain(o, "%s", aliases_problem(o->aliases));
+		return check_command_error(o, "%s", aliases_problem(o->aliases));
 	words = aliases_argv(o->aliases, &n);
 	if (args_parse(&o->args, own_options, monitor_options_table(o->options), n, words, false,
 		    &why) == -1)
-		return check_command_complain(
+		return check_command_error(
 			o, "%s%s", why, strchr(why, ';') ? "" : "; --help lists what is accepted");
 	if (args_has(&o->args, "version")) {
 		fprintf(o->out, "quorate-probe %s\n", version_of_build);
 		return CHECK_COMMAND_UP;
 	}
-	if (args_has(&o->args, "help") || says_help(o)) {
+	if (args_has(&o->args, "help") || is_help_operand(o)) {
 		check_command_print_help(o);
 		return CHECK_COMMAND_UP;
 	}

@@ -43,7 +43,8 @@ PRINTF_LIKE(1, 0) static char *clean_text(const char *format, va_list arguments)
 	return utf8_replace_controls(utf8_clean(text, strlen(text), sizeof text), '?');
 }
 
-void doctor_say(struct doctor *d, enum doctor_mark mark, const char *step, const char *format, ...)
+void doctor_add_finding(
+	struct doctor *d, enum doctor_mark mark, const char *step, const char *format, ...)
 {
 	va_list arguments;
 	d->finding = mem_resize(d->finding, d->n_findings + 1, sizeof *d->finding);
@@ -71,7 +72,7 @@ void doctor_done(struct doctor *d)
 		loop_stop(d->loop);
 }
 
-bool doctor_is_stranger(const struct doctor *d)
+bool doctor_is_other_user(const struct doctor *d)
 {
 	return geteuid() != 0 && geteuid() != d->owner;
 }
@@ -132,7 +133,7 @@ int doctor_run(const struct doctor_options *options, FILE *out)
 	const struct passwd *us = getpwuid(geteuid());
 	snprintf(d.our_name, sizeof d.our_name, "%s", us ? us->pw_name : "?");
 	snprintf(d.owner_name, sizeof d.owner_name, "%s", d.our_name);
-	log_set_level(LOG_LEVEL_ERROR); /* the doctor itself reports what others would log */
+	log_set_level(LOG_LEVEL_ERROR); /* the doctor prints findings instead of log messages */
 	d.loop = loop_new();
 	d.cl = curl_loop_new(d.loop);
 	const char *resolv_conf = options->resolv_conf ? options->resolv_conf : "/etc/resolv.conf";

@@ -17,7 +17,7 @@ struct doctor_options {
 	struct enrolment *enrolment; /* NULL: the probe has a token file */
 	const char *conf_path;
 	bool conf_given; /* false: the file may be missing */
-	bool json;       /* false: prints for people */
+	bool json;       /* false: prints text */
 	bool quiet;      /* prints failures only, and warnings do not change the exit status */
 	const char *resolv_conf; /* NULL: the system's; for tests */
 	int dns_port;            /* 0: 53 */

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Checks each anchor once, in the same way as the probe, and says whether there are enough of them
- * to judge this machine's network. */
+/* Checks each anchor once, in the same way as the probe, and reports whether there are enough of them to assess this machine's network. */
 #include "probe/commands/doctor_internal.h"
 
 #include "probe/selftest/anchor.h"
@@ -29,7 +28,7 @@ static void on_done(void *arg, struct job *job, struct result *r)
 {
 	struct doctor_anchor *a = arg;
 	(void)job;
-	a->seen.seen = self_test_see(r, a->seen.name != NULL);
+	a->seen.seen = self_test_classify(r, a->seen.name != NULL);
 	a->what = a->seen.seen == SEEN_ANSWER
 			  ? mem_printf("responds in %lld ms", (long long)r->duration_ms)
 			  : mem_strdup(r->detail ? r->detail : reason_text_en(r->reason));
@@ -64,32 +63,34 @@ void doctor_anchors_begin(struct doctor *d)
 	}
 }
 
-static void tell_one(struct doctor *d, const struct doctor_anchor *a)
+static void report_anchor(struct doctor *d, const struct doctor_anchor *a)
 {
 	bool ok = a->over && a->seen.seen == SEEN_ANSWER;
-	doctor_say(d, ok ? MARK_OK : MARK_WARN, "anchor", "%s (%s): %s", anchor_target(a->conf),
-		self_part_names[a->seen.family], a->over ? a->what : "no answer");
+	doctor_add_finding(d, ok ? MARK_OK : MARK_WARN, "anchor", "%s (%s): %s",
+		anchor_target(a->conf), self_part_names[a->seen.family],
+		a->over ? a->what : "no answer");
 	if (!ok)
 		doctor_advise(d,
 			"an anchor should always respond: choose another one in anchors:, unless this probe's network is faulty");
 }
 
-static void tell_family(struct doctor *d, const struct seen_anchor *seen, int n, int family)
+static void report_anchor_family(
+	struct doctor *d, const struct seen_anchor *seen, int n, int family)
 {
 	int anchors = 0, answer = 0;
 	for (int i = 0; i < n; i++) {
 		anchors += seen[i].family == family;
 		answer += seen[i].family == family && seen[i].seen == SEEN_ANSWER;
 	}
-	if (!self_test_judges(family, seen, n)) {
-		doctor_say(d, MARK_NOTE, "anchors",
+	if (!self_test_has_enough_anchors(family, seen, n)) {
+		doctor_add_finding(d, MARK_NOTE, "anchors",
 			"%d for %s: the self-test does not run with fewer than %d", anchors,
 			self_part_names[family], ANCHORS_MIN);
 	} else if (3 * answer >= 2 * anchors) {
-		doctor_say(d, MARK_OK, "anchors", "%d of %d for %s respond", answer, anchors,
-			self_part_names[family]);
+		doctor_add_finding(d, MARK_OK, "anchors", "%d of %d for %s respond", answer,
+			anchors, self_part_names[family]);
 	} else {
-		doctor_say(d, MARK_FAIL, "anchors",
+		doctor_add_finding(d, MARK_FAIL, "anchors",
 			"%d of %d for %s respond: fewer than two thirds, so its votes do not count",
 			answer, anchors, self_part_names[family]);
 		doctor_advise(d, "repair this machine's network, or choose anchors that respond");
@@ -103,18 +104,18 @@ void doctor_anchors_report(struct doctor *d)
 	if (!d->readable)
 		return;
 	if (!all) {
-		doctor_say(d, MARK_NOTE, "anchors",
+		doctor_add_finding(d, MARK_NOTE, "anchors",
 			"not configured: the self-test relies on control queries, and does not run in a closed network (anchors: in the file)");
 		return;
 	}
 	for (int i = 0; i < all->n; i++) {
-		tell_one(d, &all->anchor[i]);
+		report_anchor(d, &all->anchor[i]);
 		seen[i] = all->anchor[i].seen;
 	}
-	tell_family(d, seen, all->n, SELF_TEST_IPV4);
-	tell_family(d, seen, all->n, SELF_TEST_IPV6);
-	if (!self_test_judges(SELF_TEST_RESOLVER, seen, all->n))
-		doctor_say(d, MARK_NOTE, "anchors",
+	report_anchor_family(d, seen, all->n, SELF_TEST_IPV4);
+	report_anchor_family(d, seen, all->n, SELF_TEST_IPV6);
+	if (!self_test_has_enough_anchors(SELF_TEST_RESOLVER, seen, all->n))
+		doctor_add_finding(d, MARK_NOTE, "anchors",
 			"the resolver is not tested with fewer than %d names among them",
 			NAMES_MIN);
 }

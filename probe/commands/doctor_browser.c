@@ -47,12 +47,12 @@ static void try_browser(struct doctor *d, int fd)
 	struct browser_message m = {0};
 	await_start(fd, &m);
 	if (m.type == BROWSER_READY) {
-		doctor_say(d, MARK_OK, "browser",
+		doctor_add_finding(d, MARK_OK, "browser",
 			"%s starts; %" PRId64 " at a time, %" PRId64 " checks per minute",
 			m.ready.version, d->conf.browsers_at_once,
 			d->conf.browser_checks_per_minute);
 	} else {
-		doctor_say(d, MARK_FAIL, "browser", "%s",
+		doctor_add_finding(d, MARK_FAIL, "browser", "%s",
 			m.type == BROWSER_OUTCOME && m.outcome.detail != NULL
 				? m.outcome.detail
 				: "quorate-browser does not respond");
@@ -71,12 +71,12 @@ void doctor_browser_report(struct doctor *d)
 		return;
 	if (d->conf.browsers_at_once == 0 ||
 		!strings_have(&d->conf.types, check_kind_names[CHECK_BROWSER])) {
-		doctor_say(d, MARK_NOTE, "browser",
+		doctor_add_finding(d, MARK_NOTE, "browser",
 			"not in types, or browsers_at_once is 0: this probe runs none");
 		return;
 	}
 	if (stat(path, &st) == -1) {
-		doctor_say(d, MARK_NOTE, "browser",
+		doctor_add_finding(d, MARK_NOTE, "browser",
 			"none at %s: browser checks need the package quorate-browser", path);
 		return;
 	}
@@ -84,11 +84,11 @@ void doctor_browser_report(struct doctor *d)
 	if (fd != -1) {
 		try_browser(d, fd);
 		close(fd);
-	} else if (error == EACCES && doctor_is_stranger(d)) {
-		doctor_say(d, MARK_NOTE, "browser", "user %s may not use %s, so it was not tried",
-			d->our_name, path);
+	} else if (error == EACCES && doctor_is_other_user(d)) {
+		doctor_add_finding(d, MARK_NOTE, "browser",
+			"user %s may not use %s, so it was not tried", d->our_name, path);
 	} else {
-		doctor_say(d, MARK_FAIL, "browser", "%s: %s", path, strerror(error));
+		doctor_add_finding(d, MARK_FAIL, "browser", "%s: %s", path, strerror(error));
 		doctor_advise(d,
 			"systemctl restart quorate-browser.socket; the probe's user needs the socket's group");
 	}

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Queries each name server by itself, with a question that every resolver can answer: c-ares, which
- * the checks use, only says that one of them has responded. Then sends the control query, which shows
- * whether they reach the rest of the DNS.
+ * Queries each name server separately, with a query that every resolver can answer, because
+ * c-ares, which the checks use, only reports that one of them has responded. Then sends the
+ * control query, which shows whether they reach the rest of the DNS.
  */
 #include "probe/commands/doctor_internal.h"
 
@@ -29,8 +29,8 @@ struct dns_server {
 	struct timer again;
 	int tries, error; /* errno */
 	uint16_t id;
-	int64_t asked_at_us, took_us; /* took_us is -1 without an answer */
-	int code;                     /* the RCODE of the answer */
+	int64_t sent_at_us, took_us; /* took_us is -1 without a response */
+	int code;                    /* the RCODE of the response */
 };
 
 static void end(struct dns_server *s)
@@ -44,7 +44,7 @@ static void end(struct dns_server *s)
 	doctor_done(s->d);
 }
 
-static void ask(void *arg)
+static void send_root_query(void *arg)
 {
 	struct dns_server *s = arg;
 	/* A query: id, recursion desired, one question for the name servers of the root. */
@@ -54,13 +54,13 @@ static void ask(void *arg)
 		end(s);
 		return;
 	}
-	s->asked_at_us = clock_now_us();
+	s->sent_at_us = clock_now_us();
 	if (send(s->fd, question, sizeof question, 0) == -1)
 		s->error = errno;
 	timer_set(&s->again, RESEND_MS);
 }
 
-static void on_answer(void *arg, int fd, int what UNUSED)
+static void on_dns_response(void *arg, int fd, int what UNUSED)
 {
 	struct dns_server *s = arg;
 	unsigned char answer[1500];
@@ -71,7 +71,7 @@ static void on_answer(void *arg, int fd, int what UNUSED)
 		s->error = errno; /* an ICMP error: there is no name server */
 		end(s);
 	} else if (n >= 12 && memcmp(answer, &s->id, 2) == 0 && answer[2] & 0x80) {
-		s->took_us = clock_now_us() - s->asked_at_us;
+		s->took_us = clock_now_us() - s->sent_at_us;
 		s->code = answer[3] & 0x0f;
 		end(s);
 	}
@@ -86,7 +86,7 @@ static void begin_one(struct doctor *d, struct dns_server *s)
 		NAME_SERVER_PORT) /* the usual port is not shown */
 		net_set_port((struct sockaddr *)&named, 0);
 	net_format((struct sockaddr *)&named, s->name);
-	timer_init(&s->again, d->loop, ask, s);
+	timer_init(&s->again, d->loop, send_root_query, s);
 	rand_bytes(&s->id, sizeof s->id);
 	s->fd = socket(s->address.ss_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (s->fd == -1 || connect(s->fd, (struct sockaddr *)&s->address,
@@ -98,9 +98,9 @@ static void begin_one(struct doctor *d, struct dns_server *s)
 		return;
 	}
 	d->pending++;
-	loop_fd_init(&s->watch, d->loop, s->fd, on_answer, s);
+	loop_fd_init(&s->watch, d->loop, s->fd, on_dns_response, s);
 	loop_fd_set(&s->watch, WATCH_READ);
-	ask(s);
+	send_root_query(s);
 }
 
 static void on_control(void *arg, const struct control_outcome *outcome)
@@ -142,29 +142,30 @@ void doctor_dns_free(struct doctor *d)
 
 /* ---- findings */
 
-static bool answers_well(const struct dns_server *s)
+static bool has_valid_response(const struct dns_server *s)
 {
 	return s->took_us >= 0 && (s->code == 0 || s->code == 3);
 }
 
-static void tell_one(struct doctor *d, const struct dns_server *s, bool another)
+static void report_name_server(struct doctor *d, const struct dns_server *s, bool another)
 {
 	static const char *const codes[] = {
 		"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"};
 	const char *file = d->conf.name_servers.n    ? "name_servers"
 			   : d->options->resolv_conf ? d->options->resolv_conf
 						     : "/etc/resolv.conf";
-	if (answers_well(s)) {
-		doctor_say(d, MARK_OK, "dns", "%s responds in %.1f ms", s->name,
+	if (has_valid_response(s)) {
+		doctor_add_finding(d, MARK_OK, "dns", "%s responds in %.1f ms", s->name,
 			(double)s->took_us / 1000);
 		return;
 	}
 	if (s->took_us >= 0)
-		doctor_say(d, another ? MARK_WARN : MARK_FAIL, "dns", "%s responds, but with %s",
-			s->name, s->code < (int)ARRAY_LEN(codes) ? codes[s->code] : "an error");
+		doctor_add_finding(d, another ? MARK_WARN : MARK_FAIL, "dns",
+			"%s responds, but with %s", s->name,
+			s->code < (int)ARRAY_LEN(codes) ? codes[s->code] : "an error");
 	else
-		doctor_say(d, another ? MARK_WARN : MARK_FAIL, "dns", "%s does not answer%s%s",
-			s->name, s->error ? ": " : " within 4 s",
+		doctor_add_finding(d, another ? MARK_WARN : MARK_FAIL, "dns",
+			"%s does not answer%s%s", s->name, s->error ? ": " : " within 4 s",
 			s->error ? strerror(s->error) : "");
 	if (another)
 		doctor_advise(d,
@@ -180,15 +181,15 @@ static void report_control(struct doctor *d)
 {
 	const struct control_outcome *c = &d->control_outcome;
 	if (c->reason == REASON_OK) {
-		doctor_say(d, MARK_OK, "control",
+		doctor_add_finding(d, MARK_OK, "control",
 			"the control query for a random name was resolved in %lld ms",
 			(long long)c->took_ms);
 	} else if (c->reason == REASON_DNS_REFUSED) {
-		doctor_say(d, MARK_NOTE, "control",
+		doctor_add_finding(d, MARK_NOTE, "control",
 			"the control query for a random name was refused: only internal names "
 			"resolve");
 	} else {
-		doctor_say(d, MARK_WARN, "control",
+		doctor_add_finding(d, MARK_WARN, "control",
 			"the control query for a random name failed with %s",
 			reason_code(c->reason));
 		doctor_advise(
@@ -200,9 +201,9 @@ void doctor_dns_report(struct doctor *d)
 {
 	int good = 0;
 	for (int i = 0; i < d->n_servers; i++)
-		good += answers_well(&d->servers[i]);
+		good += has_valid_response(&d->servers[i]);
 	for (int i = 0; i < d->n_servers; i++)
-		tell_one(d, &d->servers[i], good > 0);
+		report_name_server(d, &d->servers[i], good > 0);
 	if (d->checks_resolver)
 		report_control(d);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* For a coordinator on the same machine: finds out whether nanomsg answers at both addresses. This
+/* For a coordinator on the same machine: finds out whether nanomsg responds at both addresses. This
  * does not open a session, so the token is not tested. */
 #include "probe/commands/doctor_internal.h"
 
@@ -35,11 +35,11 @@ static socklen_t parse_address(const char *text, struct sockaddr_storage *out)
 	return net_length((struct sockaddr *)out);
 }
 
-/* Exchanges greetings. Returns NULL if the answer is correct, otherwise what is wrong. */
+/* Exchanges greetings. Returns NULL if the response is correct, otherwise what is wrong. */
 static const char *greet(const char *text)
 {
 	unsigned char greeting[GREETING_BYTES];
-	struct timeval patience = {.tv_sec = GREETING_MS / 1000};
+	struct timeval timeout = {.tv_sec = GREETING_MS / 1000};
 	struct sockaddr_storage address;
 	socklen_t n = parse_address(text, &address);
 	const char *why = NULL;
@@ -47,9 +47,9 @@ static const char *greet(const char *text)
 	greeting_make(greeting, GREETING_REQ);
 	if (fd == -1)
 		return strerror(errno);
-	(void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+	(void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
 	/* Also limits connect(). */
-	(void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+	(void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
 	if (connect(fd, (struct sockaddr *)&address, n) == -1 ||
 		send(fd, greeting, sizeof greeting, MSG_NOSIGNAL) != sizeof greeting)
 		why = strerror(errno);
@@ -60,14 +60,14 @@ static const char *greet(const char *text)
 	return why;
 }
 
-static void look_at_stream(struct doctor *d, const char *step, const char *address)
+static void examine_stream(struct doctor *d, const char *step, const char *address)
 {
 	const char *why = greet(address);
 	if (!why) {
-		doctor_say(d, MARK_OK, step, "%s answers", address);
+		doctor_add_finding(d, MARK_OK, step, "%s answers", address);
 		return;
 	}
-	doctor_say(d, MARK_FAIL, step, "%s: %s", address, why);
+	doctor_add_finding(d, MARK_FAIL, step, "%s: %s", address, why);
 	doctor_advise(d,
 		"check that quorate-coordinator runs on this machine, with the same link.%s as here. For a remote "
 		"coordinator, run quorate-probe join",
@@ -78,8 +78,8 @@ void doctor_link_report(struct doctor *d)
 {
 	if (!d->joined || d->conf.coordinator.addresses.n)
 		return;
-	look_at_stream(d, link_stream_names[LINK_REPORT], d->conf.report_address);
-	look_at_stream(d, link_stream_names[LINK_ORDERS], d->conf.orders_address);
-	doctor_say(d, MARK_NOTE, "token",
+	examine_stream(d, link_stream_names[LINK_REPORT], d->conf.report_address);
+	examine_stream(d, link_stream_names[LINK_ORDERS], d->conf.orders_address);
+	doctor_add_finding(d, MARK_NOTE, "token",
 		"not tried: on one machine only the probe itself can, by opening a session");
 }

@@ -17,19 +17,19 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-static void look_at_files(struct doctor *d)
+static void examine_file_limit(struct doctor *d)
 {
 	struct rlimit r;
 	int64_t wanted = engine_files_wanted(d->conf.in_flight_max);
 	if (getrlimit(RLIMIT_NOFILE, &r) == -1)
 		return;
 	if (r.rlim_max == RLIM_INFINITY || r.rlim_max >= (rlim_t)wanted) {
-		doctor_say(d, MARK_OK, "files",
+		doctor_add_finding(d, MARK_OK, "files",
 			"the limit is sufficient for %" PRId64 " concurrent checks",
 			d->conf.in_flight_max);
 		return;
 	}
-	doctor_say(d, MARK_WARN, "files",
+	doctor_add_finding(d, MARK_WARN, "files",
 		"at most %lld may be open: enough for %" PRId64
 		" checks at a time, not for %" PRId64,
 		(long long)r.rlim_max, engine_checks_within((int64_t)r.rlim_max),
@@ -73,26 +73,26 @@ static bool sends_pings(const struct strings *types)
 	return false;
 }
 
-static void look_at_ping(struct doctor *d)
+static void examine_ping(struct doctor *d)
 {
 	bool raw, for_owner = geteuid() == 0 && d->owner != 0;
 	if (!sends_pings(&d->conf.types)) {
-		doctor_say(d, MARK_NOTE, "ping", "not in types: this probe sends none");
+		doctor_add_finding(d, MARK_NOTE, "ping", "not in types: this probe sends none");
 		return;
 	}
 	int fd = pinger_socket(AF_INET, &raw);
 	if (fd != -1)
 		close(fd);
 	if (for_owner && !group_may_ping(d->owner_group)) {
-		doctor_say(d, MARK_NOTE, "ping",
+		doctor_add_finding(d, MARK_NOTE, "ping",
 			"root may send pings, user %s only with CAP_NET_RAW from its service's "
 			"unit, which cannot be seen from here",
 			d->owner_name);
 	} else if (fd != -1) {
-		doctor_say(d, MARK_OK, "ping", "may be sent, by %s",
+		doctor_add_finding(d, MARK_OK, "ping", "may be sent, by %s",
 			raw ? "CAP_NET_RAW" : "net.ipv4.ping_group_range");
 	} else {
-		doctor_say(d, MARK_WARN, "ping",
+		doctor_add_finding(d, MARK_WARN, "ping",
 			"user %s may not send pings (%s): this probe gets no ping checks",
 			d->our_name, strerror(errno));
 		advise_ping(d);
@@ -112,49 +112,49 @@ static const char *size_text(int64_t bytes, char out[32])
 	return out;
 }
 
-static void judge_space(struct doctor *d, const char *path)
+static void examine_disk_space(struct doctor *d, const char *path)
 {
 	struct statvfs fs;
 	char free_text[32], max_text[32];
 	if (statvfs(path, &fs) == -1) {
-		doctor_say(d, MARK_FAIL, "spool", "%s: %s", path, strerror(errno));
+		doctor_add_finding(d, MARK_FAIL, "spool", "%s: %s", path, strerror(errno));
 		return;
 	}
 	int64_t free_bytes = (int64_t)fs.f_bavail * (int64_t)fs.f_frsize;
 	size_text(free_bytes, free_text);
 	size_text(d->conf.spool_max_bytes, max_text);
 	bool enough = free_bytes >= d->conf.spool_max_bytes;
-	doctor_say(d, enough ? MARK_OK : MARK_WARN, "spool", "%s: %s free, at most %s are used",
-		path, free_text, max_text);
+	doctor_add_finding(d, enough ? MARK_OK : MARK_WARN, "spool",
+		"%s: %s free, at most %s are used", path, free_text, max_text);
 	if (!enough)
 		doctor_advise(d,
 			"free some space, or set a smaller spool_max: with a full disk results are kept in memory only while "
 			"the coordinator is unreachable");
 }
 
-static void look_at_spool(struct doctor *d)
+static void examine_spool(struct doctor *d)
 {
 	char *path = mem_printf("%s/spool", d->conf.state_dir);
 	struct stat st;
 	bool there = stat(path, &st) == 0;
 	if (d->conf.spool_max_bytes == 0) {
-		doctor_say(d, MARK_NOTE, "spool",
+		doctor_add_finding(d, MARK_NOTE, "spool",
 			"spool_max is 0: results are kept in memory only while the coordinator is unreachable");
 	} else if (there && (st.st_uid != d->owner || !S_ISDIR(st.st_mode))) {
-		doctor_say(d, MARK_FAIL, "spool",
+		doctor_add_finding(d, MARK_FAIL, "spool",
 			"%s is not a directory owned by %s, the probe's user", path, d->owner_name);
 		doctor_advise(d, "chown -R %s %s, or remove it while the probe does not run",
 			d->owner_name, path);
 	} else if (access(there ? path : d->conf.state_dir, W_OK) == -1) {
-		doctor_say(d, doctor_is_stranger(d) ? MARK_NOTE : MARK_FAIL, "spool",
+		doctor_add_finding(d, doctor_is_other_user(d) ? MARK_NOTE : MARK_FAIL, "spool",
 			"%s: user %s may not write (%s)", path, d->our_name, strerror(errno));
-		if (!doctor_is_stranger(d))
+		if (!doctor_is_other_user(d))
 			doctor_advise(d,
 				"chmod 700 %s; 'read-only' means that the file system is mounted "
 				"so",
 				there ? path : d->conf.state_dir);
 	} else {
-		judge_space(d, there ? path : d->conf.state_dir);
+		examine_disk_space(d, there ? path : d->conf.state_dir);
 	}
 	free(path);
 }
@@ -163,8 +163,8 @@ void doctor_machine_report(struct doctor *d)
 {
 	if (!d->readable)
 		return;
-	look_at_files(d);
-	look_at_ping(d);
+	examine_file_limit(d);
+	examine_ping(d);
 	if (d->seen)
-		look_at_spool(d);
+		examine_spool(d);
 }

@@ -36,7 +36,7 @@ static bool own_address(int family, char out[NET_ADDRESS_SIZE])
 	return found;
 }
 
-static bool has_way_out(int family)
+static bool has_outside_route(int family)
 {
 	struct sockaddr_storage to;
 	if (!net_parse_literal(family == AF_INET ? "192.0.2.1" : "2001:db8::1", &to))
@@ -44,35 +44,37 @@ static bool has_way_out(int family)
 	return net_has_route((struct sockaddr *)&to);
 }
 
-static void look_at_way_out(struct doctor *d, int family, const char *step, const char *address)
+static void examine_outside_route(
+	struct doctor *d, int family, const char *step, const char *address)
 {
 	const char *to = NULL;
 	enum reach reach = REACH_UNTRIED;
 	if (family == AF_INET6 && (reach = doctor_visits_ipv6(d, &to)) == REACH_UNTRIED)
 		reach = doctor_dns_ipv6(d, &to);
 	if (reach == REACH_FAILS) {
-		doctor_say(d, MARK_WARN, step, "%s, with a route, but %s does not respond", address,
-			to);
+		doctor_add_finding(d, MARK_WARN, step, "%s, with a route, but %s does not respond",
+			address, to);
 		doctor_advise(d,
 			"repair IPv6 here, or remove its route: checks of IPv6 targets would fail at this probe");
 	} else if (reach == REACH_WORKS) {
-		doctor_say(d, MARK_OK, step, "%s, with a route; %s responds", address, to);
+		doctor_add_finding(d, MARK_OK, step, "%s, with a route; %s responds", address, to);
 	} else {
-		doctor_say(d, MARK_OK, step, "%s, with a route%s", address,
+		doctor_add_finding(d, MARK_OK, step, "%s, with a route%s", address,
 			family == AF_INET6 ? "; there is no target to test it with" : "");
 	}
 }
 
-static void look_at_family(struct doctor *d, int family, const char *step)
+static void examine_family(struct doctor *d, int family, const char *step)
 {
 	char address[NET_ADDRESS_SIZE];
 	if (!own_address(family, address)) {
-		doctor_say(d, MARK_NOTE, step, "no address: this probe is given no such targets");
-	} else if (!has_way_out(family)) {
-		doctor_say(d, MARK_NOTE, step,
+		doctor_add_finding(
+			d, MARK_NOTE, step, "no address: this probe is given no such targets");
+	} else if (!has_outside_route(family)) {
+		doctor_add_finding(d, MARK_NOTE, step,
 			"%s, but no route to the outside: only networks in allow: count", address);
 	} else {
-		look_at_way_out(d, family, step, address);
+		examine_outside_route(d, family, step, address);
 	}
 }
 
@@ -80,10 +82,11 @@ void doctor_network_report(struct doctor *d)
 {
 	char address[NET_ADDRESS_SIZE];
 	if (!own_address(AF_INET, address) && !own_address(AF_INET6, address)) {
-		doctor_say(d, MARK_WARN, "address", "this machine has only loopback addresses");
+		doctor_add_finding(
+			d, MARK_WARN, "address", "this machine has only loopback addresses");
 		doctor_advise(d, "check that its network is up: ip address");
 		return;
 	}
-	look_at_family(d, AF_INET, "ipv4");
-	look_at_family(d, AF_INET6, "ipv6");
+	examine_family(d, AF_INET, "ipv4");
+	examine_family(d, AF_INET6, "ipv6");
 }

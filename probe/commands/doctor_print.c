@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Prints the findings, for people and as JSON. */
+/* Prints the findings, as text and as JSON. */
 #include "probe/commands/doctor_internal.h"
 
 #include "proto/base/mem.h"
@@ -16,7 +16,7 @@ static const char *const mark_names[] = {"ok", "note", "warn", "fail"};
 static const char *const mark_words[] = {"ok", "note", "warn", "FAIL"};
 static const char *const mark_colours[] = {"\033[32m", "\033[2m", "\033[33m", "\033[1;31m"};
 
-static void tell_one(const struct finding *f, FILE *out)
+static void print_finding(const struct finding *f, FILE *out)
 {
 	bool colour = style_has_color(out);
 	fprintf(out, "  %s%-*s%s%-*s  %s\n", colour ? mark_colours[f->mark] : "", MARK_COLUMNS,
@@ -27,16 +27,16 @@ static void tell_one(const struct finding *f, FILE *out)
 
 void doctor_print_text(struct doctor *d, FILE *out)
 {
-	for (; d->n_told < d->n_findings; d->n_told++) {
-		const struct finding *f = &d->finding[d->n_told];
+	for (; d->n_printed < d->n_findings; d->n_printed++) {
+		const struct finding *f = &d->finding[d->n_printed];
 		if (d->options->quiet) {
 			if (f->mark == MARK_FAIL)
-				tell_one(f, out);
+				print_finding(f, out);
 			continue;
 		}
-		if (d->n_told == 0 || strcmp(f->group, f[-1].group) != 0)
-			fprintf(out, "%s%s\n", d->n_told ? "\n" : "", f->group);
-		tell_one(f, out);
+		if (d->n_printed == 0 || strcmp(f->group, f[-1].group) != 0)
+			fprintf(out, "%s%s\n", d->n_printed ? "\n" : "", f->group);
+		print_finding(f, out);
 	}
 }
 
@@ -48,7 +48,7 @@ static size_t count(const struct doctor *d, enum doctor_mark mark)
 	return n;
 }
 
-static void tell_number(FILE *out, size_t n, const char *what)
+static void print_count(FILE *out, size_t n, const char *what)
 {
 	fprintf(out, "%zu %s%s", n, what, n == 1 ? "" : "s");
 }
@@ -60,11 +60,11 @@ void doctor_print_end(const struct doctor *d, FILE *out)
 		return;
 	fputc('\n', out);
 	if (failures)
-		tell_number(out, failures, "failure");
+		print_count(out, failures, "failure");
 	if (failures && warnings)
 		fputs(", ", out);
 	if (warnings)
-		tell_number(out, warnings, "warning");
+		print_count(out, warnings, "warning");
 	fputs(failures || warnings ? "\n" : "All checks passed.\n", out);
 }
 

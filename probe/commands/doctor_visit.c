@@ -3,7 +3,7 @@
  * Visits an address of the coordinator: connects in the same way as the link, sends the preface
  * "doctor" if there is a token, and collects what happens. At the same time the name is looked up
  * as for checks, and a connection to one of its IPv6 addresses is tried. All visits run at the same
- * time. doctor_door.c judges the results.
+ * time. doctor_door.c evaluates the results.
  */
 #include "probe/commands/doctor_internal.h"
 
@@ -27,7 +27,7 @@ static void end_ipv6(struct visit *v, enum reach reach)
 	if (v->fd6 == -1)
 		return;
 	loop_fd_clear(&v->watch6);
-	timer_stop(&v->patience6);
+	timer_stop(&v->timeout6);
 	close(v->fd6);
 	v->fd6 = -1;
 	v->reach6 = reach;
@@ -72,7 +72,7 @@ static void try_ipv6(struct visit *v, const struct sockaddr_storage *address)
 		return;
 	v->d->pending++;
 	loop_fd_init(&v->watch6, v->d->loop, v->fd6, on_ipv6, v);
-	timer_set(&v->patience6, IPV6_MS);
+	timer_set(&v->timeout6, IPV6_MS);
 	if (connect(v->fd6, (struct sockaddr *)&to, net_length((struct sockaddr *)&to)) == -1 &&
 		errno != EINPROGRESS)
 		end_ipv6(v, REACH_FAILS);
@@ -97,25 +97,25 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *a
 
 /* ---- the preface */
 
-static void end_introduction(struct visit *v)
+static void end_preface(struct visit *v)
 {
-	timer_stop(&v->patience);
+	timer_stop(&v->timeout);
 	preface_exchange_free(v->introduction);
 	v->introduction = NULL;
 	doctor_done(v->d);
 }
 
-static void take_facts(struct visit *v, const struct preface_facts *facts)
+static void store_preface_facts(struct visit *v, const struct preface_facts *facts)
 {
 	struct clock_pair at = clock_read_both();
-	int64_t took_us = at.now_us - v->asked_at_us;
+	int64_t took_us = at.now_us - v->sent_at_us;
 	v->rtt_ms = (took_us + 999) / 1000;
 	v->now_wall_ms = facts->now_wall_ms;
 	v->offset_ms = at.wall_us / 1000 - took_us / 2000 - facts->now_wall_ms;
 	snprintf(v->standing, sizeof v->standing, "%s", facts->standing ? facts->standing : "");
 }
 
-static void on_introduced(void *arg, const struct preface_answer *answer, const char *error)
+static void on_preface_response(void *arg, const struct preface_answer *answer, const char *error)
 {
 	struct visit *v = arg;
 	v->introduced = true;
@@ -123,20 +123,20 @@ static void on_introduced(void *arg, const struct preface_answer *answer, const 
 		snprintf(v->silence, sizeof v->silence, "%s", error);
 	} else if (answer->accepted) {
 		v->accepted = true;
-		take_facts(v, &answer->facts);
+		store_preface_facts(v, &answer->facts);
 	} else {
 		snprintf(v->code, sizeof v->code, "%s", answer->code);
 		snprintf(v->detail, sizeof v->detail, "%s", answer->detail ? answer->detail : "");
 	}
-	end_introduction(v);
+	end_preface(v);
 }
 
-static void on_patience(void *arg)
+static void on_preface_timeout(void *arg)
 {
 	struct visit *v = arg;
 	v->introduced = true;
 	snprintf(v->silence, sizeof v->silence, "no response within %d s", PREFACE_MS / 1000);
-	end_introduction(v);
+	end_preface(v);
 }
 
 /* ---- the connection */
@@ -152,10 +152,10 @@ static void on_dialled(void *arg, const char *error)
 		doctor_done(d);
 		return;
 	}
-	v->asked_at_us = clock_now_us();
-	timer_set(&v->patience, PREFACE_MS);
+	v->sent_at_us = clock_now_us();
+	timer_set(&v->timeout, PREFACE_MS);
 	v->introduction = preface_exchange_start(
-		d->loop, v->dial, PREFACE_DOCTOR, d->conf.name, d->token, on_introduced, v);
+		d->loop, v->dial, PREFACE_DOCTOR, d->conf.name, d->token, on_preface_response, v);
 }
 
 static void read_address(struct visit *v)
@@ -181,8 +181,8 @@ static void begin_one(struct doctor *d, struct visit *v, const char *address)
 	v->address = address;
 	v->fd6 = -1;
 	v->now_wall_ms = -1;
-	timer_init(&v->patience, d->loop, on_patience, v);
-	timer_init(&v->patience6, d->loop, on_ipv6_late, v);
+	timer_init(&v->timeout, d->loop, on_preface_timeout, v);
+	timer_init(&v->timeout6, d->loop, on_ipv6_late, v);
 	read_address(v);
 	if (!v->literal && d->resolver) {
 		d->pending++;
@@ -211,8 +211,8 @@ void doctor_visits_free(struct doctor *d)
 		resolver_cancel(v->query);
 		preface_exchange_free(v->introduction);
 		dial_free(v->dial);
-		timer_clear(&v->patience);
-		timer_clear(&v->patience6);
+		timer_clear(&v->timeout);
+		timer_clear(&v->timeout6);
 	}
 	free(d->visits);
 	d->visits = NULL;

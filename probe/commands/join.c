@@ -30,12 +30,12 @@
 #include <time.h>
 #include <unistd.h>
 
-#define EXIT_ASKED       1 /* the coordinator was asked, but it did not work */
-#define EXIT_USAGE       2
-#define TOKEN_HEX_BYTES  22
-#define HASH_SIZE        (2 * SHA256_DIGEST_LENGTH + 1)
-#define ANSWER_MAX_BYTES 16384
-#define PATIENCE         15 /* attempts with a busy coordinator, one each second */
+#define EXIT_REQUEST_FAILED     1 /* the request to the coordinator has failed */
+#define EXIT_USAGE              2
+#define TOKEN_HEX_BYTES         22
+#define HASH_SIZE               (2 * SHA256_DIGEST_LENGTH + 1)
+#define JOIN_RESPONSE_MAX_BYTES 16384
+#define BUSY_RETRIES            15 /* attempts with a busy coordinator, one each second */
 
 struct joining {
 	const struct probe_conf *conf;
@@ -186,14 +186,14 @@ out:
 	return status;
 }
 
-/* Reports a refusal in the words of the coordinator. */
-static void say_refusal(struct joining *j, long status, const struct buf *answer)
+/* Reports a rejection with the coordinator's own message. */
+static void describe_rejection(struct joining *j, long status, const struct buf *answer)
 {
 	json_t *json = json_loads(buf_text(answer), 0, NULL);
 	const char *detail = json_string_value(json_object_get(json, "detail"));
 	snprintf(j->why, sizeof j->why, "the coordinator rejected the request: %s (status %ld)",
 		detail ? detail : "it gave no reason", status);
-	/* The answer may come from another program. */
+	/* The response may come from another program, so it is untrusted. */
 	utf8_replace_controls(utf8_trim(j->why), '?');
 	json_decref(json);
 }
@@ -203,22 +203,22 @@ static bool is_busy(long status)
 	return status == 429 || status == 503;
 }
 
-/* Tries each address until one answers. Its answer is final, unless it is busy. */
-static long ask_all(struct joining *j, const struct dial_config *dial, const char *body,
+/* Tries each address until one responds. Its response is final, unless it is busy. */
+static long post_to_addresses(struct joining *j, const struct dial_config *dial, const char *body,
 	struct http_response *response)
 {
 	long status = 0;
 	for (size_t i = 0; i < j->string.addresses.n && status == 0; i++)
-		for (int k = 0; k <= PATIENCE; k++) {
+		for (int k = 0; k <= BUSY_RETRIES; k++) {
 			status = post(j, dial, j->string.addresses.item[i], body, response);
-			if (!is_busy(status) || k == PATIENCE)
+			if (!is_busy(status) || k == BUSY_RETRIES)
 				break;
 			(void)nanosleep(&(struct timespec){.tv_sec = 1}, NULL);
 		}
 	return status;
 }
 
-static int ask(struct joining *j)
+static int request_join(struct joining *j)
 {
 	const struct door_address *local = &j->conf->coordinator;
 	struct door_address door = {.addresses = j->string.addresses,
@@ -232,11 +232,11 @@ static int ask(struct joining *j)
 		secret_read("password file", local->proxy_password_file, 1, &password, j->why))
 		return -1;
 	struct dial_config dial = {.coordinator = &door, .proxy_password = password};
-	buf_init(&response.body, ANSWER_MAX_BYTES);
+	buf_init(&response.body, JOIN_RESPONSE_MAX_BYTES);
 	body = request_text(j);
-	long status = ask_all(j, &dial, body, &response);
+	long status = post_to_addresses(j, &dial, body, &response);
 	if (status != 200 && status != 0)
-		say_refusal(j, status, &response.body);
+		describe_rejection(j, status, &response.body);
 	mem_free_secret(body);
 	mem_free_secret(password);
 	buf_clear(&response.body);
@@ -272,8 +272,8 @@ int join_run(const struct probe_conf *conf, const struct join_options *options)
 	curl_global_init(CURL_GLOBAL_DEFAULT);
 	if (prepare(&j, options))
 		status = fail(EXIT_USAGE, j.why);
-	else if (ask(&j) || keep_token(&j))
-		status = fail(EXIT_ASKED, j.why);
+	else if (request_join(&j) || keep_token(&j))
+		status = fail(EXIT_REQUEST_FAILED, j.why);
 	else
 		printf("Joined as probe %s; its token is in %s.%s\n", j.string.probe,
 			conf->token_file,

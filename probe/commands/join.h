@@ -12,7 +12,7 @@ struct join_options {
 };
 
 /* CONF is borrowed. Its name may be NULL. Blocks until it is done. Returns the exit status: 0; 1
- * after saying on standard error what failed; 2 if the join string or the local files are wrong, so
+ * after printing an error; 2 if the join string or the local files are wrong, so
  * that nothing was sent. */
 int join_run(const struct probe_conf *conf, const struct join_options *options);
 

@@ -72,7 +72,7 @@ struct programs *bounds_open_programs(const struct probe_conf *conf, struct loop
 	return programs_new(loop, &conf->programs, conf->programs_at_once, &hidden);
 }
 
-enum restriction bounds_judge(
+enum restriction bounds_check(
 	const struct probe_conf *conf, const struct policy *policy, const struct monitor *m)
 {
 	char *names[PROXIES_MAX], *programs[PROGRAMS_MAX];
@@ -90,7 +90,7 @@ enum restriction bounds_judge(
 	return capabilities_check(&can, policy, m);
 }
 
-void bounds_refuse(const struct probe_conf *conf, struct result *r, const struct job *job,
+void bounds_forbidden_result(const struct probe_conf *conf, struct result *r, const struct job *job,
 	int64_t round, enum restriction restriction)
 {
 	char words[RESTRICTION_TEXT_SIZE];

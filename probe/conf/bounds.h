@@ -15,16 +15,16 @@ MUST_CHECK int bounds_load_egress(void);
 struct engine_limits bounds_limits(const struct probe_conf *conf);
 /* The names of the configured proxies. The texts are borrowed, and so is the array NAMES. */
 struct strings bounds_proxies(const struct probe_conf *conf, char *names[PROXIES_MAX]);
-/* The same of the programs. */
+/* The same for the programs. */
 struct strings bounds_programs(const struct probe_conf *conf, char *names[PROGRAMS_MAX]);
-/* What runs the programs of CONF, which is borrowed. They cannot read the files with this probe's secrets. */
+/* Returns a runner for the programs of CONF, which is borrowed. They cannot read the files with this probe's secrets. */
 struct programs *bounds_open_programs(const struct probe_conf *conf, struct loop *loop);
-/* Whether the configuration allows to check M. Nothing that a coordinator sends can change the
- * answer. Whether the machine can check M is found out by trying. */
-enum restriction bounds_judge(
+/* Whether the configuration allows checking M. Nothing that a coordinator sends can change the
+ * result. Whether the machine can check M is found out by trying. */
+enum restriction bounds_check(
 	const struct probe_conf *conf, const struct policy *policy, const struct monitor *m);
 /* Writes to R the result of a check of JOB that CONF forbids; RESTRICTION (not NONE) says why. */
-void bounds_refuse(const struct probe_conf *conf, struct result *r, const struct job *job,
+void bounds_forbidden_result(const struct probe_conf *conf, struct result *r, const struct job *job,
 	int64_t round, enum restriction restriction);
 
 #endif

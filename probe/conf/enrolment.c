@@ -21,7 +21,7 @@ static void make_identity(struct enrolment *e)
 	explicit_bzero(hex, sizeof hex);
 }
 
-int enrolment_take(struct enrolment **out, char why[TOKEN_WHY_SIZE])
+int enrolment_from_environment(struct enrolment **out, char why[TOKEN_WHY_SIZE])
 {
 	char *text = getenv(ENROLMENT_VARIABLE);
 	struct problems problems = {0};

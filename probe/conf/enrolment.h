@@ -22,7 +22,7 @@ struct enrolment {
  * Reads the variable, and erases it from the environment, also as /proc shows it. Returns 0 and *OUT, which is NULL if the variable
  * is unset or empty; or -1 and WHY, which never has the value.
  */
-MUST_CHECK int enrolment_take(struct enrolment **out, char why[TOKEN_WHY_SIZE]);
+MUST_CHECK int enrolment_from_environment(struct enrolment **out, char why[TOKEN_WHY_SIZE]);
 void enrolment_free(struct enrolment *e); /* accepts NULL */
 /* As join_state_complete(). It also turns the spool off, since a later start has another name. */
 MUST_CHECK int enrolment_complete(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The file coordinator.json in the state folder. Although this program has written it, its size and
+/* The file coordinator.json in the state directory. Although this program has written it, its size and
  * content are checked, because a disk can damage it. */
 #include "probe/conf/join_state.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * What `quorate-probe join` has stored in the state folder: the name of the probe, and where the
+ * What `quorate-probe join` has stored in the state directory: the name of the probe, and where the
  * coordinator is and how to recognize it. Keys in probe.yml take precedence. The token is in a file
  * of its own.
  */
@@ -60,8 +60,8 @@ MUST_CHECK int join_state_readdress(
 MUST_CHECK int join_state_follow(struct probe_conf *conf, const struct strings *addresses,
 	const char *only_from, char why[TOKEN_WHY_SIZE]);
 
-/* Replaces PATH by a file with TEXT that only its owner can read, completely or not at all. If root
- * does this, the owner of the folder becomes the owner of the file. Returns 0, or -1 and WHY. */
+/* Replaces PATH by a file with TEXT that only its owner can read, atomically. If root
+ * does this, the owner of the directory becomes the owner of the file. Returns 0, or -1 and WHY. */
 MUST_CHECK int private_write(const char *path, const char *text, char why[TOKEN_WHY_SIZE]);
 
 #endif

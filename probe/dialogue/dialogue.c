@@ -37,7 +37,7 @@ static void add(char *out, size_t *n, size_t room, const char *data, size_t more
 	*n += fits;
 }
 
-static void show_banner(struct dialogue *d, const char *data, size_t n)
+static void record_banner(struct dialogue *d, const char *data, size_t n)
 {
 	const char *end;
 	if (d->banner_ended || n == 0)
@@ -57,7 +57,7 @@ static void drop(struct dialogue *d, size_t n)
 		return;
 	memmove(d->in.data, d->in.data + n, d->in.size_bytes - n + 1); /* includes the NUL */
 	d->in.size_bytes -= n;
-	d->looked = d->looked > n ? d->looked - n : 0;
+	d->searched_bytes = d->searched_bytes > n ? d->searched_bytes - n : 0;
 }
 
 static void drop_line(struct dialogue *d)
@@ -126,7 +126,7 @@ enum reason dialogue_give_up(struct dialogue *d, bool ended)
 	return d->reason;
 }
 
-static enum dialogue_state too_much(struct dialogue *d)
+static enum dialogue_state fail_at_size_limit(struct dialogue *d)
 {
 	char step[2 * SHOWN_BYTES], instead[SHOWN_BYTES];
 	step_text(d, step);
@@ -144,10 +144,10 @@ static void step_forward(struct dialogue *d, size_t end)
 {
 	pattern_free(d->pattern);
 	d->pattern = NULL;
-	d->looked = 0;
+	d->searched_bytes = 0;
 	drop(d, end);
 	d->at++;
-	d->came = d->in.size_bytes;
+	d->n_received = d->in.size_bytes;
 	d->excerpt_bytes = 0;
 	if (d->in.size_bytes > 0)
 		add(d->excerpt, &d->excerpt_bytes, sizeof(d->excerpt), d->in.data,
@@ -157,10 +157,10 @@ static void step_forward(struct dialogue *d, size_t end)
 static enum dialogue_state wait_for_text(struct dialogue *d, const char *text)
 {
 	size_t n = strlen(text);
-	const char *from = buf_text(&d->in) + d->looked;
-	const char *found = memmem(from, d->in.size_bytes - d->looked, text, n);
+	const char *from = buf_text(&d->in) + d->searched_bytes;
+	const char *found = memmem(from, d->in.size_bytes - d->searched_bytes, text, n);
 	if (found == NULL) {
-		d->looked = d->in.size_bytes >= n ? d->in.size_bytes - n + 1 : 0;
+		d->searched_bytes = d->in.size_bytes >= n ? d->in.size_bytes - n + 1 : 0;
 		return DIALOGUE_WAIT;
 	}
 	step_forward(d, (size_t)(found - d->in.data) + n);
@@ -234,7 +234,7 @@ static enum dialogue_state expect_regex(struct dialogue *d, const char *regex)
 }
 
 /* Tries the present step. Returns DONE when it is finished. */
-static enum dialogue_state take_step(struct dialogue *d, struct buf *out)
+static enum dialogue_state run_step(struct dialogue *d, struct buf *out)
 {
 	const struct dialogue_step *step = &d->steps[d->at];
 	enum dialogue_state state;
@@ -257,21 +257,22 @@ static enum dialogue_state take_step(struct dialogue *d, struct buf *out)
 	}
 	state = step->expect != NULL ? wait_for_text(d, step->expect)
 				     : expect_regex(d, step->expect_regex);
-	return state == DIALOGUE_WAIT && d->came >= d->max_bytes ? too_much(d) : state;
+	return state == DIALOGUE_WAIT && d->n_received >= d->max_bytes ? fail_at_size_limit(d)
+								       : state;
 }
 
-enum dialogue_state dialogue_take(struct dialogue *d, const void *data, size_t n, struct buf *out)
+enum dialogue_state dialogue_feed(struct dialogue *d, const void *data, size_t n, struct buf *out)
 {
 	enum dialogue_state state = DIALOGUE_DONE;
 	size_t room =
 		d->max_bytes - (d->in.size_bytes < d->max_bytes ? d->in.size_bytes : d->max_bytes);
-	show_banner(d, data, n);
+	record_banner(d, data, n);
 	d->received += n;
-	d->came += n;
+	d->n_received += n;
 	add(d->excerpt, &d->excerpt_bytes, sizeof(d->excerpt), n > 0 ? data : "", n);
 	if (n > 0 && buf_add(&d->in, data, n < room ? n : room) != 0)
 		return fail(d, REASON_INTERNAL_ERROR, "the response exceeds the buffer");
 	while (state == DIALOGUE_DONE && d->at < d->n_steps)
-		state = take_step(d, out);
+		state = run_step(d, out);
 	return state;
 }

@@ -34,8 +34,8 @@ struct dialogue {
 	size_t max_bytes; /* limit of the data for one expectation */
 	struct buf in;
 	/* Bytes at the beginning of `in` that were searched already. */
-	size_t looked;
-	size_t came;                        /* bytes received for this expectation */
+	size_t searched_bytes;
+	size_t n_received;                  /* bytes received for this expectation */
 	size_t received;                    /* bytes received in total */
 	struct pattern *pattern;            /* for the present step */
 	int64_t left_us;                    /* remaining time for regular expressions */
@@ -50,9 +50,9 @@ struct dialogue {
 
 void dialogue_init(struct dialogue *d, const struct list *steps, size_t max_bytes);
 void dialogue_clear(struct dialogue *d);
-/* Takes N bytes from the server, and adds to OUT what is to be sent. To be called with N = 0 at the
+/* Processes N bytes from the server, and adds to OUT what is to be sent. To be called with N = 0 at the
  * beginning, and again after DIALOGUE_TLS. */
-enum dialogue_state dialogue_take(struct dialogue *d, const void *data, size_t n, struct buf *out);
+enum dialogue_state dialogue_feed(struct dialogue *d, const void *data, size_t n, struct buf *out);
 /* Ends the dialogue when the server has closed the connection (ENDED) or the check has timed
  * out. Returns the reason, and sets d->detail. */
 enum reason dialogue_give_up(struct dialogue *d, bool ended);

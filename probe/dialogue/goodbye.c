@@ -104,7 +104,7 @@ static void reply_mysql(struct goodbye *g)
 static bool is_whole_packet(const struct goodbye *g)
 {
 	size_t n = (size_t)g->head[0] | (size_t)g->head[1] << 8 | (size_t)g->head[2] << 16;
-	return g->came == MYSQL_HEAD + n;
+	return g->n_received == MYSQL_HEAD + n;
 }
 
 /* ---- greetings */
@@ -114,7 +114,7 @@ static bool line_begins(const struct goodbye *g, const char *text)
 	return text != NULL && memcmp(g->head, text, strlen(text)) == 0;
 }
 
-static void take_line(struct goodbye *g)
+static void handle_greeting_line(struct goodbye *g)
 {
 	if (line_begins(g, endings[g->protocol].greeting))
 		g->state = GOODBYE_LAST;
@@ -126,22 +126,22 @@ static void take_line(struct goodbye *g)
 
 /* ---- all protocols */
 
-void goodbye_take(struct goodbye *g, const void *data, size_t n)
+void goodbye_feed(struct goodbye *g, const void *data, size_t n)
 {
 	const uint8_t *byte = data;
 	for (size_t i = 0; i < n && (g->state == GOODBYE_GREETING || g->state == GOODBYE_REPLY);
 		i++) {
-		if (g->came < sizeof(g->head))
-			g->head[g->came] = byte[i];
-		g->came++;
+		if (g->n_received < sizeof(g->head))
+			g->head[g->n_received] = byte[i];
+		g->n_received++;
 		if (g->state == GOODBYE_GREETING && byte[i] == '\n')
-			take_line(g);
+			handle_greeting_line(g);
 		else if (g->state == GOODBYE_REPLY && is_whole_packet(g))
 			reply_mysql(g);
 		else
 			continue;
 		memset(g->head, 0, sizeof(g->head));
-		g->came = 0;
+		g->n_received = 0;
 	}
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The last words of a check, such as QUIT. Servers log a client that leaves without them, and some block its address.
+ * The goodbye: the command that ends a session, such as QUIT. Servers log a client that disconnects without it, and some block its address.
  * Pure: bytes in, bytes out. probe/engine/closing.h has the connection.
  *
  * A goodbye contains no credential, so it can be sent to a server whose certificate was rejected.
@@ -27,9 +27,9 @@ struct goodbye {
 	enum starttls_protocol protocol;
 	char out[GOODBYE_MAX_BYTES]; /* the caller removes what it has sent */
 	size_t out_bytes;
-	uint8_t head[32]; /* the beginning of the line or packet that is arriving */
-	size_t came;      /* bytes of that line or packet */
-	bool continued;   /* a greeting of several lines has begun */
+	uint8_t head[32];  /* the beginning of the line or packet that is arriving */
+	size_t n_received; /* bytes of that line or packet */
+	bool continued;    /* a greeting of several lines has begun */
 	int replies;
 };
 
@@ -39,7 +39,7 @@ void goodbye_after_starttls(struct goodbye *g, const struct starttls *s, bool se
 void goodbye_at_port(struct goodbye *g, int port, bool tls);
 /* The protocol whose standard port is PORT, with or without TLS from the start; -1: none. */
 int goodbye_protocol_at(int port, bool tls);
-/* Takes N bytes from the server. */
-void goodbye_take(struct goodbye *g, const void *data, size_t n);
+/* Processes N bytes from the server. */
+void goodbye_feed(struct goodbye *g, const void *data, size_t n);
 
 #endif

@@ -62,10 +62,10 @@ enum starttls_state starttls_fail(struct starttls *s, enum reason reason, const 
 	return STARTTLS_FAILED;
 }
 
-enum starttls_state starttls_take(struct starttls *s, const void *data, size_t n, struct buf *out)
+enum starttls_state starttls_feed(struct starttls *s, const void *data, size_t n, struct buf *out)
 {
-	s->came += n;
-	if (s->came > STARTTLS_MAX_BYTES || (n > 0 && buf_add(&s->in, data, n) != 0))
+	s->n_received += n;
+	if (s->n_received > STARTTLS_MAX_BYTES || (n > 0 && buf_add(&s->in, data, n) != 0))
 		return starttls_fail(s, REASON_TLS_STARTTLS_UNEXPECTED,
 			"the server sends more than %d bytes before TLS", STARTTLS_MAX_BYTES);
 	enum starttls_state state = protocols[s->protocol](s, out);

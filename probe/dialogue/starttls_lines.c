@@ -44,7 +44,7 @@ static enum starttls_state refused(struct starttls *s, const char *line)
 }
 
 /* For a refusal instead of a greeting: the server has no service for this client. */
-static enum starttls_state turned_away(struct starttls *s, const char *line)
+static enum starttls_state client_rejected(struct starttls *s, const char *line)
 {
 	return starttls_fail(s, REASON_TCP_SERVICE_REFUSED,
 		"the server rejects the client: \"" SHOWN "\"", line);
@@ -55,7 +55,7 @@ static enum starttls_state not_offered(struct starttls *s)
 	return starttls_fail(s, REASON_TLS_STARTTLS_REFUSED, "the server does not offer STARTTLS");
 }
 
-static enum starttls_state say(struct starttls *s, struct buf *out, const char *text)
+static enum starttls_state send_command(struct starttls *s, struct buf *out, const char *text)
 {
 	s->step++;
 	return starttls_send(out, text, strlen(text));
@@ -86,12 +86,12 @@ static bool begins(const char *line, const char *word)
 
 /* ---- replies with a code of three digits */
 
-enum { GREETING, HELLO, ASK };
+enum { GREETING, HELLO, TLS_REQUESTED };
 
 static const struct {
 	const char *greeting; /* the first digits, which are sufficient */
 	const char *hello;    /* the command with the client's name; NULL: there is none */
-	const char *ask, *go;
+	const char *request, *ready_code;
 } coded[STARTTLS_COUNT] = {
 	[STARTTLS_SMTP] = {"220", "EHLO", "STARTTLS\r\n", "220"},
 	[STARTTLS_LMTP] = {"220", "LHLO", "STARTTLS\r\n", "220"},
@@ -110,22 +110,23 @@ static bool is_refusal(const char *line)
 	return line[0] == '4' || line[0] == '5';
 }
 
-static enum starttls_state say_hello(struct starttls *s, struct buf *out)
+static enum starttls_state send_hello(struct starttls *s, struct buf *out)
 {
 	char text[80];
 	snprintf(text, sizeof(text), "%s %s\r\n", coded[s->protocol].hello, s->self);
-	return say(s, out, text);
+	return send_command(s, out, text);
 }
 
-/* Handles the answer to the client's name: the server lists what it can do, does not know the
- * command (and therefore cannot do TLS), or refuses the client. */
+/* Handles the response to EHLO or LHLO: the server lists its extensions, does not know the
+ * command (and therefore cannot do TLS), or rejects the client. */
 static enum starttls_state hello_reply(struct starttls *s, const char *line, struct buf *out)
 {
 	if (strncmp(line, "250", 3) == 0)
-		return s->offered ? say(s, out, coded[s->protocol].ask) : not_offered(s);
+		return s->offered ? send_command(s, out, coded[s->protocol].request)
+				  : not_offered(s);
 	if (strncmp(line, "500", 3) == 0 || strncmp(line, "502", 3) == 0)
 		return refused(s, line);
-	return is_refusal(line) ? turned_away(s, line) : unexpected(s, line);
+	return is_refusal(line) ? client_rejected(s, line) : unexpected(s, line);
 }
 
 /* Handles the last line of a reply. */
@@ -137,15 +138,15 @@ static enum starttls_state coded_reply(struct starttls *s, const char *line, str
 		if (line[0] == '1') /* ftp: the service will be ready in some minutes */
 			return STARTTLS_WAIT;
 		if (strncmp(line, greeting, strlen(greeting)) != 0)
-			return is_refusal(line) ? turned_away(s, line) : unexpected(s, line);
+			return is_refusal(line) ? client_rejected(s, line) : unexpected(s, line);
 		if (coded[s->protocol].hello != NULL)
-			return say_hello(s, out);
+			return send_hello(s, out);
 		s->step = HELLO;
-		return say(s, out, coded[s->protocol].ask);
+		return send_command(s, out, coded[s->protocol].request);
 	case HELLO:
 		return hello_reply(s, line, out);
 	default:
-		if (strncmp(line, coded[s->protocol].go, 3) == 0)
+		if (strncmp(line, coded[s->protocol].ready_code, 3) == 0)
 			return STARTTLS_READY;
 		return is_refusal(line) ? refused(s, line) : unexpected(s, line);
 	}
@@ -181,7 +182,7 @@ static enum starttls_state pop3_line(struct starttls *s, const char *line, struc
 	if (!ok && !begins(line, "-ERR"))
 		return unexpected(s, line);
 	if (s->step == 0)
-		return ok ? say(s, out, "STLS\r\n") : turned_away(s, line);
+		return ok ? send_command(s, out, "STLS\r\n") : client_rejected(s, line);
 	return ok ? STARTTLS_READY : refused(s, line);
 }
 
@@ -193,9 +194,9 @@ enum starttls_state starttls_pop3(struct starttls *s, struct buf *out)
 static enum starttls_state imap_line(struct starttls *s, const char *line, struct buf *out)
 {
 	if (s->step == 0 && begins(line, "* OK"))
-		return say(s, out, "q1 STARTTLS\r\n");
+		return send_command(s, out, "q1 STARTTLS\r\n");
 	if (begins(line, "* BYE"))
-		return turned_away(s, line);
+		return client_rejected(s, line);
 	if (begins(line, "* PREAUTH")) /* it is too late for TLS */
 		return refused(s, line);
 	if (s->step == 0)
@@ -220,12 +221,12 @@ static enum starttls_state sieve_line(struct starttls *s, const char *line, stru
 		return STARTTLS_WAIT;
 	}
 	if (begins(line, "NO") || begins(line, "BYE"))
-		return s->step == 0 ? turned_away(s, line) : refused(s, line);
+		return s->step == 0 ? client_rejected(s, line) : refused(s, line);
 	if (!begins(line, "OK"))
 		return unexpected(s, line);
 	if (s->step > 0)
 		return STARTTLS_READY;
-	return s->offered ? say(s, out, "STARTTLS\r\n") : not_offered(s);
+	return s->offered ? send_command(s, out, "STARTTLS\r\n") : not_offered(s);
 }
 
 enum starttls_state starttls_sieve(struct starttls *s, struct buf *out)
@@ -241,7 +242,7 @@ static enum starttls_state xmpp_open(struct starttls *s, struct buf *out)
 		mem_printf("<?xml version='1.0'?><stream:stream to='%s' version='1.0' "
 			   "xmlns='jabber:%s' xmlns:stream='http://etherx.jabber.org/streams'>",
 			s->host, s->protocol == STARTTLS_XMPP ? "client" : "server");
-	enum starttls_state state = say(s, out, text);
+	enum starttls_state state = send_command(s, out, text);
 	free(text);
 	return state;
 }
@@ -269,10 +270,10 @@ static enum starttls_state xmpp_features(struct starttls *s, struct buf *out)
 	if (end_of(s, "<starttls") == 0)
 		return not_offered(s);
 	starttls_drop(s, end);
-	return say(s, out, "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>");
+	return send_command(s, out, "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>");
 }
 
-static enum starttls_state xmpp_answer(struct starttls *s)
+static enum starttls_state xmpp_response(struct starttls *s)
 {
 	size_t tag = end_of(s, "<proceed"), end;
 	if (end_of(s, "<failure") > 0 || end_of(s, "<stream:error") > 0)
@@ -290,5 +291,5 @@ enum starttls_state starttls_xmpp(struct starttls *s, struct buf *out)
 	if (s->step == 0)
 		return xmpp_open(s, out);
 	enum starttls_state state = s->step == 1 ? xmpp_features(s, out) : STARTTLS_WAIT;
-	return state == STARTTLS_WAIT && s->step > 1 ? xmpp_answer(s) : state;
+	return state == STARTTLS_WAIT && s->step > 1 ? xmpp_response(s) : state;
 }

@@ -9,7 +9,8 @@ static const uint8_t *bytes_of(const struct starttls *s)
 	return (const uint8_t *)s->in.data;
 }
 
-static enum starttls_state say(struct starttls *s, struct buf *out, const void *data, size_t n)
+static enum starttls_state send_packet(
+	struct starttls *s, struct buf *out, const void *data, size_t n)
 {
 	s->step++;
 	return starttls_send(out, data, n);
@@ -32,7 +33,7 @@ struct ber {
 	size_t left;
 };
 
-/* Reads the element with TAG at the beginning of IN, and moves IN behind it. CONTENTS receives its
+/* Reads the element with TAG at the beginning of IN, and advances IN past it. CONTENTS receives its
  * content. Returns 1; 0 if data is missing; or -1 if there is another element, or it is larger than
  * allowed. */
 static int ber_next(struct ber *in, uint8_t tag, struct ber *contents)
@@ -72,18 +73,19 @@ static enum starttls_state ldap_response(struct starttls *s, struct ber message)
 		return unexpected(s);
 	if (code.at[0] == 0)
 		return STARTTLS_READY;
-	bool told = ber_next(&response, 0x04, &dn) == 1 && ber_next(&response, 0x04, &words) == 1 &&
-		    words.left > 0;
+	bool has_message = ber_next(&response, 0x04, &dn) == 1 &&
+			   ber_next(&response, 0x04, &words) == 1 && words.left > 0;
 	return starttls_fail(s, REASON_TLS_STARTTLS_REFUSED,
-		"the server refuses TLS: LDAP result %d%s%.*s", code.at[0], told ? ", " : "",
-		told && words.left < 120 ? (int)words.left : 0, told ? (const char *)words.at : "");
+		"the server refuses TLS: LDAP result %d%s%.*s", code.at[0], has_message ? ", " : "",
+		has_message && words.left < 120 ? (int)words.left : 0,
+		has_message ? (const char *)words.at : "");
 }
 
 enum starttls_state starttls_ldap(struct starttls *s, struct buf *out)
 {
 	struct ber in = {bytes_of(s), s->in.size_bytes}, message;
 	if (s->step == 0)
-		return say(s, out, ldap_request, sizeof(ldap_request));
+		return send_packet(s, out, ldap_request, sizeof(ldap_request));
 	int rc = ber_next(&in, 0x30, &message);
 	if (rc != 1)
 		return rc == 0 ? STARTTLS_WAIT : unexpected(s);
@@ -98,7 +100,7 @@ enum starttls_state starttls_postgres(struct starttls *s, struct buf *out)
 {
 	static const uint8_t request[] = {0, 0, 0, 8, 0x04, 0xd2, 0x16, 0x2f};
 	if (s->step == 0)
-		return say(s, out, request, sizeof(request));
+		return send_packet(s, out, request, sizeof(request));
 	if (s->in.size_bytes == 0)
 		return STARTTLS_WAIT;
 	switch (s->in.data[0]) {
@@ -148,7 +150,7 @@ static enum starttls_state mysql_greeting(
 		return starttls_fail(
 			s, REASON_TLS_STARTTLS_REFUSED, "the server does not offer TLS");
 	starttls_mysql_client(request + MYSQL_HEAD, true);
-	(void)say(s, out, request, sizeof(request));
+	(void)send_packet(s, out, request, sizeof(request));
 	return STARTTLS_READY;
 }
 

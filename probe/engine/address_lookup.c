@@ -55,7 +55,7 @@ static void keep_reachable(const struct check *check, struct addresses *list)
 }
 
 /* Ends the check if the name lacks addresses that the monitor asks for. */
-static void judge_name(struct lookup *l, const struct addresses *found)
+static void require_enough_addresses(struct lookup *l, const struct addresses *found)
 {
 	struct check *check = l->check;
 	int64_t needed = check->monitor->expect->working_addresses;
@@ -70,7 +70,7 @@ static void judge_name(struct lookup *l, const struct addresses *found)
 }
 
 /* Ends the check without a vote if this probe cannot check enough of the addresses in USABLE. */
-static void judge_probe(struct lookup *l, const struct addresses *usable)
+static void require_enough_usable(struct lookup *l, const struct addresses *usable)
 {
 	struct check *check = l->check;
 	int64_t needed = check->monitor->expect->working_addresses;
@@ -96,12 +96,12 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *f
 	if (reason != REASON_OK)
 		check_end(check, reason, "%.150s: %s", l->host, reason_text_en(reason));
 	else
-		judge_name(l, found);
+		require_enough_addresses(l, found);
 	if (check->ended)
 		return;
 	struct addresses usable = *found;
 	keep_reachable(check, &usable);
-	judge_probe(l, &usable);
+	require_enough_usable(l, &usable);
 	if (check->ended)
 		return;
 	l->chosen = usable;

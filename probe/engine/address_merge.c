@@ -165,7 +165,7 @@ void address_merge(
 	}
 	if (verdict == VERDICT_WARNING)
 		warn(out);
-	/* A down vote has it, too, since the other seats may find enough working addresses. */
+	/* A down vote has this severity, too, since the other seats may find enough working addresses. */
 	if (verdict != VERDICT_NONE && g.failed.n > 0 && g.working.n > 0)
 		out->severity[THRESHOLD_ADDRESSES] = SEVERITY_WARNING;
 	out->addresses = (struct list){.item = g.finding, .n = (size_t)checked->n};

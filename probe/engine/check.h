@@ -31,7 +31,7 @@ struct job {
 	uint32_t *packed;        /* the monitor as packed_new() stores it; NULL before job_rest() */
 
 	int64_t assignment; /* the coordinator's number of this order; results carry it back */
-	bool own; /* an anchor of the local file, to which the address policy does not apply */
+	bool own; /* an anchor of the probe's configuration, to which the address policy does not apply */
 	char *unsupported; /* describes a setting that this probe does not support; NULL: none */
 
 	/* Properties of the monitor, computed once instead of in every check. */
@@ -209,7 +209,7 @@ void check_forget(struct check *check);
  * later call moves the instant. */
 void check_wake_at(struct check *check, int64_t at_us);
 /* Restarts the clock of CHECK, with a deadline in LIMIT_US, so that the time that the probe
- * itself has used is not charged to the target. The check is never reported as late afterwards. */
+ * itself has used is not attributed to the target. The check is never reported as late afterwards. */
 void check_restart_clock(struct check *check, int64_t limit_us);
 /* Keeps DELAY_US, for which the probe was measured to be late, out of the response time. The result's `loop_lag_us`
  * covers all such delays. */
@@ -233,7 +233,7 @@ bool check_permits_port(const struct check *check, int port);
 /*
  * Applies the address policy to FOUND, the addresses of WAY's host, and writes the permitted ones
  * to PERMITTED. Returns REASON_OK if there is one. Otherwise it returns the reason and writes a
- * DETAIL: internal.policy when the probe's own file forbids it, which says nothing about the
+ * DETAIL: internal.policy when the probe's configuration forbids it, which says nothing about the
  * target; and dns.forbidden_address when the target redirects to a forbidden address.
  */
 enum reason check_police(struct check *check, const struct check_way *way,
@@ -244,7 +244,7 @@ void phases_add(struct phases *sum, const struct phases *one);
 
 /* ---- the engine */
 
-/* Receives the RESULT of a check of JOB. The callee may take the content, and zeroes *RESULT then;
+/* Receives the RESULT of a check of JOB. The callee may take ownership of the content, and zeroes *RESULT then;
  * the engine frees what is left. */
 typedef void (*engine_done_fn)(void *arg, struct job *job, struct result *result);
 
@@ -306,7 +306,7 @@ struct certs *engine_certs(struct engine *engine);
 struct pinger *engine_pinger(struct engine *engine);
 const struct policy *engine_policy(const struct engine *engine);
 const struct engine_limits *engine_limits(const struct engine *engine);
-/* Sets the proxies of the local file, which are borrowed; and finds the address of one
+/* Sets the proxies of the probe's configuration, which are borrowed; and finds the address of one
  * ("http://HOST:PORT"). NULL: there is no proxy of that name. */
 void engine_set_proxies(struct engine *engine, const struct pairs *proxies);
 const char *engine_proxy(const struct engine *engine, const char *name);

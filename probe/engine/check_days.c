@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Compares the time that is left to a certificate with the thresholds of a monitor. */
+/* Compares the remaining validity of a certificate with the thresholds of a monitor. */
 #include "probe/engine/check.h"
 
 #include "probe/tls/certs.h"
@@ -56,7 +56,7 @@ void check_judge_days(struct check *check, const char *host)
 	struct certificate_limits limits = limits_of(check, cert);
 	const char *other = cert->chain_ends_with;
 	bool critical = severity == SEVERITY_CRITICAL;
-	bool over = cert->days < 0; /* it comes this far only without verification */
+	bool over = cert->days < 0; /* an expired certificate gets here only without verification */
 	char span[SPAN_SIZE], limit[SPAN_SIZE];
 	int64_t minutes = (int64_t)(left_days(check, cert) * 24 * 60);
 	if (cert->days == 0 && minutes < 60)

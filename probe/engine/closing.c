@@ -17,7 +17,7 @@
 
 #define READ_BYTES 4096
 
-/* What a step leads to. */
+/* The outcome of one step. */
 enum step { STEP_AGAIN, STEP_WAIT, STEP_CLOSE };
 
 struct closing {
@@ -161,7 +161,7 @@ static enum step receive(struct closing *c)
 		note_greeting(c->all, c->job->monitor->target,
 			login_service_of_greeting(data, (size_t)n));
 	c->received += (size_t)n;
-	goodbye_take(&c->goodbye, data, (size_t)n);
+	goodbye_feed(&c->goodbye, data, (size_t)n);
 	return STEP_AGAIN;
 }
 
@@ -208,7 +208,7 @@ static void on_ready(void *arg, int fd UNUSED, int what UNUSED)
 		drop(c->all, c);
 }
 
-/* Plain port checks can be many, and must not cost another server its goodbye. */
+/* Evicts a connection, preferably one with nothing left to send: plain port checks can be many, and must not displace the goodbye to another server. */
 static void make_room(struct closings *all)
 {
 	struct closing *c = all->first;

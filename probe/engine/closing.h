@@ -31,7 +31,7 @@ struct closings {
 	bool stops_loop;            /* closings_wait() is running */
 };
 
-/* Takes FD and SSL (NULL: none), and copies GOODBYE (NULL: none). SSL refers to no check any more, and its handshake may be unfinished. */
+/* Takes ownership of FD and SSL (NULL: none), and copies GOODBYE (NULL: none). SSL refers to no check any more, and its handshake may be unfinished. */
 void closing_start(const struct check *check, int fd, SSL *ssl, const struct goodbye *goodbye);
 /* The service whose greeting an earlier connection to the target of CHECK has received. */
 enum login_service closing_greeted_as(const struct check *check);

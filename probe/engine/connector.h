@@ -18,7 +18,7 @@ struct connector {
 	/* Set by the caller before the start, like the options of `race`. */
 	bool says_nothing; /* nothing will be sent, so a reset after the handshake is a success */
 	bool stays_half_open; /* see net_stay_half_open() */
-	bool is_proxy; /* the probe's own file names the host, so the address policy does not apply */
+	bool is_proxy; /* the probe's configuration names the host, so the address policy does not apply */
 
 	/* The outcome. `to` is the address that won, or that of the reported failure; before that, the first one. */
 	const struct sockaddr *to;

@@ -13,14 +13,14 @@
 #include <curl/curl.h>
 #include <stdbool.h>
 
-/* Options that name an argument for a callback get this struct, once for each handle. So the next
+/* The argument of all libcurl callbacks of a handle, which is set once. So the next
  * transfer only has to change its `owner`. */
 struct curl_handle {
 	CURL *easy;
 	CURLSH *addresses; /* owned: libcurl's cache of addresses, for this handle only */
 	unsigned uses;
 	bool uses_cookies;
-	void *owner; /* whose transfer it is */
+	void *owner; /* the owner of the current transfer */
 };
 
 struct curl_handles;
@@ -34,7 +34,7 @@ void curl_handle_use_cookies(struct curl_handle *handle, CURLSH *shared);
 
 /* Returns a kept handle, owned by the caller, or NULL when there is none. */
 struct curl_handle *curl_handles_take(struct curl_handles *handles);
-/* Takes HANDLE, which must not be part of a multi handle any more. */
+/* Takes ownership of HANDLE, which must not be part of a multi handle any more. */
 void curl_handles_keep(struct curl_handles *handles, struct curl_handle *handle);
 
 #endif

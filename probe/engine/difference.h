@@ -8,7 +8,7 @@
 
 #define DIFFERENCE_SIZE 160
 #define DIFFERENCE_FAR_BYTES                                                                       \
-	40 /* a message that cuts the values may not show a difference from here on */
+	40 /* from this offset on, a message that truncates the values may not show their difference */
 
 /* A value of N bytes. The first AT of them correspond to the beginning of the other value. */
 struct difference_side {

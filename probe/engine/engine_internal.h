@@ -52,7 +52,7 @@ struct run {
 	const struct sockaddr *address; /* its item of parts->addresses; NULL: there are none */
 
 	struct timer timer; /* for the next event of the present state */
-	int64_t give_up_at_us; /* half the interval after the order: a check that has not begun is refused */
+	int64_t give_up_at_us; /* half the interval after the order: a check that has not begun is given up */
 	int64_t late_at_us; /* when the check counts as late; INT64_MAX: never */
 	int64_t wake_at_us; /* when the type wants to be woken; INT64_MAX: never */
 	int64_t bytes;      /* of memory that the check may hold while it runs */
@@ -80,7 +80,7 @@ struct spare {
 struct engine {
 	struct loop *loop;           /* borrowed, as the next two */
 	const struct policy *policy; /* which addresses and ports checks may contact */
-	const struct pairs *proxies; /* of the local file, by name; NULL: none */
+	const struct pairs *proxies; /* from the probe's configuration, by name; NULL: none */
 	struct programs *programs;   /* borrowed; NULL: none are run */
 	struct engine_limits limits;
 
@@ -112,9 +112,9 @@ struct engine {
 	/* The last reading of the wall clock, and the monotonic instant at which it was read. */
 	struct clock_pair clocks;
 
-	engine_trace_fn trace; /* see engine_trace(); NULL: nobody wants the steps */
+	engine_trace_fn trace; /* see engine_trace(); NULL: no callback */
 	void *trace_arg;
-	engine_late_fn on_late; /* see engine_on_late(); NULL: nobody wants to know */
+	engine_late_fn on_late; /* see engine_on_late(); NULL: no callback */
 	void *on_late_arg;
 };
 
@@ -140,7 +140,7 @@ struct run *engine_run_new(
 /* Returns a zeroed run with room for the state of TYPE (NULL: for none). engine_run_release() takes it back. */
 struct run *engine_run_obtain(struct engine *engine, const struct check_type *type);
 void engine_run_release(struct run *run);
-/* A download has ended: the checks that wait for one are judged again. */
+/* A download has ended: the checks that wait for one are evaluated again. */
 void engine_resume_waiting(struct engine *engine);
 void engine_spare_clear(struct engine *engine);
 

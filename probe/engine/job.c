@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void see_credential(void *arg, const struct credential_place *at UNUSED)
+static void note_credential(void *arg, const struct credential_place *at UNUSED)
 {
 	struct job *job = arg;
 	job->has_secrets = true;
@@ -29,7 +29,7 @@ struct job *job_new(struct monitor *take, int64_t assignment)
 	memset(take, 0, sizeof(*take));
 	job->may_repeat = monitor_may_repeat_request(job->monitor);
 	job->check_bytes = (uint32_t)memory_of_check(job->monitor);
-	monitor_each_credential(job->monitor, "", see_credential, job);
+	monitor_each_credential(job->monitor, "", note_credential, job);
 	if (check_traits(job->monitor->type)->target == TARGET_HOST && job->monitor->target != NULL)
 		job->literal = net_literal_new(job->monitor->target);
 	return job;
@@ -63,10 +63,10 @@ void job_inherit(struct job *to, struct job *from)
 	from->fallback = NULL;
 }
 
-/* ---- at rest */
+/* ---- packing idle jobs */
 
 /* Frees the parts of M that no check reads: names, labels, quorum and alert settings. */
-static void keep_check(struct monitor *m)
+static void strip_unused_fields(struct monitor *m)
 {
 	struct monitor check = {.id = m->id,
 		.revision = m->revision,
@@ -96,7 +96,7 @@ struct flat_monitor {
 
 static void flatten(struct monitor *m, struct flat_monitor *out)
 {
-	keep_check(m);
+	strip_unused_fields(m);
 	memcpy(&out->m, m, sizeof(*m));
 	memcpy(&out->request, m->request, sizeof(out->request));
 	memcpy(&out->expect, m->expect, sizeof(out->expect));
@@ -106,7 +106,7 @@ static void flatten(struct monitor *m, struct flat_monitor *out)
 
 /* A monitor with nothing but defaults, which others are compared with to store only the
  * differences. */
-static const struct flat_monitor *usual(void)
+static const struct flat_monitor *default_monitor(void)
 {
 	static struct monitor m;
 	static struct flat_monitor flat;
@@ -120,7 +120,7 @@ static const struct flat_monitor *usual(void)
 	return &flat;
 }
 
-static void fall_asleep(struct job *job)
+static void release_unpacked(struct job *job)
 {
 	free(job->monitor->request);
 	free(job->monitor->expect);
@@ -128,10 +128,10 @@ static void fall_asleep(struct job *job)
 	job->monitor = NULL;
 }
 
-static void wake_up(struct job *job)
+static void unpack_monitor(struct job *job)
 {
 	struct flat_monitor flat;
-	packed_open(job->packed, usual(), sizeof(flat), &flat);
+	packed_open(job->packed, default_monitor(), sizeof(flat), &flat);
 	flat.m.request =
 		memcpy(mem_alloc(sizeof(flat.request)), &flat.request, sizeof(flat.request));
 	flat.m.expect = memcpy(mem_alloc(sizeof(flat.expect)), &flat.expect, sizeof(flat.expect));
@@ -143,16 +143,16 @@ void job_rest(struct job *job)
 	struct flat_monitor flat;
 	ensure(!job->rests && job->packed == NULL);
 	flatten(job->monitor, &flat);
-	job->packed = packed_new(&flat, usual(), sizeof(flat));
+	job->packed = packed_new(&flat, default_monitor(), sizeof(flat));
 	job->rests = true;
 	if (job->refs == 1)
-		fall_asleep(job);
+		release_unpacked(job);
 }
 
 struct job *job_ref(struct job *job)
 {
 	if (job->refs++ == job->rests)
-		wake_up(job);
+		unpack_monitor(job);
 	return job;
 }
 
@@ -164,7 +164,7 @@ void job_unref(struct job *job)
 	if (--job->refs == 0)
 		job_free(job);
 	else if (job->refs == job->rests)
-		fall_asleep(job);
+		release_unpacked(job);
 }
 
 void job_drop(struct job *job)

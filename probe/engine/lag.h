@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Measures how late the event loop runs its timers while checks are running. A result carries this
- * delay, so that a slow probe is not taken for a slow target. */
+ * delay, so that a slow probe is not mistaken for a slow target. */
 #ifndef QUORATE_PROBE_LAG_H
 #define QUORATE_PROBE_LAG_H
 

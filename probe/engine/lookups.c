@@ -13,7 +13,7 @@
 /* Most checks succeed and never need the text, so this is one block with binary addresses. */
 struct lookup {
 	struct lookup *next;
-	const char *host; /* behind the addresses */
+	const char *host; /* stored after the addresses */
 	int n;
 	struct sockaddr_in6 address[]; /* large enough for both families */
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Remembers the addresses that the names of a check resolved to. A result lists them only if it
- * failed or was slow. The coordinator can then tell a changed DNS record from another address of
+ * failed or was slow. The coordinator can then distinguish a changed DNS record from another address of
  * the same pool.
  */
 #ifndef QUORATE_PROBE_LOOKUPS_H

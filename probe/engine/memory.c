@@ -14,7 +14,7 @@
 
 #define KIB           INT64_C(1024)
 #define PROGRAM_BYTES (24 * 1024 * KIB) /* libraries, certificates, link, results that wait */
-/* Packed 1,200 bytes, and its newest result, which is larger with certificates. */
+/* 1,200 bytes for the packed monitor, plus its newest result, which is larger with certificates. */
 #define MONITOR_BYTES 2048
 /* At least this much is given to checks, so that some run under any limit. */
 #define CHECKS_BYTES (4 * 1024 * KIB)
@@ -37,8 +37,8 @@ static int64_t read_limit(const char *file)
 	return read && end != text && errno == 0 && n > 0 ? n : INT64_MAX;
 }
 
-/* The smallest limit of GROUP and all groups above it. MOUNT is where their hierarchy is mounted.
-. */
+/* The smallest limit of GROUP and all groups above it. MOUNT is where their hierarchy is
+ * mounted. */
 static int64_t smallest(const char *root, const char *mount, char *group, const char *name)
 {
 	int64_t least = INT64_MAX;

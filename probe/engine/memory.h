@@ -10,8 +10,7 @@
 #include "quorate/monitor.h"
 
 /* The smallest memory limit of the control groups that this process is in (MemoryMax= of its unit,
- * or a container's), in bytes; INT64_MAX when there is none. ROOT is "", or a folder that stands
- * for / in tests. */
+ * or a container's), in bytes; INT64_MAX when there is none. ROOT is "", or a directory that replaces / in tests. */
 int64_t memory_limit(const char *root);
 /* The part of LIMIT_BYTES that is left for running checks, beside the program and so many scheduled
  * MONITORS. */

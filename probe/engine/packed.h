@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Stores a mostly empty struct as a list of the words that differ from a usual one.
- *
- * Pointers are copied as they are. What they point to is owned by the owner of the packed form,
- * until the struct is opened again.
+ * Stores a mostly empty struct as a list of the words that differ from a reference struct.
+ * Pointers are copied as they are. What they point to belongs to the owner of the packed form,
+ * until the struct is unpacked.
  */
 #ifndef QUORATE_PROBE_PACKED_H
 #define QUORATE_PROBE_PACKED_H

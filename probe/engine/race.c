@@ -30,7 +30,7 @@ static int count_pending(const struct race *race)
 
 /* ---- failures */
 
-/* The failure with the highest rank is reported. An address that the probe could not judge may work, so the others are
+/* The failure with the highest rank is reported. An address that the probe could not check may work, so the others are
  * no evidence of an outage. An address that this probe can never reach does not count. */
 static int rank_of(enum reason reason)
 {
@@ -130,7 +130,7 @@ void race_win(struct race_attempt *a)
 	timer_stop(&race->next);
 	for (int i = 0; i < a->index; i++)
 		give_up(race->attempt[i]);
-	/* An attempt that started after the winner has had less time, and is not called silent. */
+	/* An attempt that started after the winner has had less time, and is not reported as a timeout. */
 	for (int i = a->index + 1; i < race->started; i++)
 		stop_attempt(race->attempt[i]);
 	race->lost_us = a->began_at_us - race->attempt[0]->began_at_us;
@@ -222,7 +222,8 @@ static void end_lookup(struct race *race)
 	race->check->result.phases.resolve_us = clock_now_us() - race->check->started_at_us;
 }
 
-static void take_addresses(struct race *race, enum reason reason, const struct addresses *found)
+static void start_with_addresses(
+	struct race *race, enum reason reason, const struct addresses *found)
 {
 	const struct check_way way = {.host = race->host, .port = race->port};
 	struct addresses permitted;
@@ -246,7 +247,7 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *f
 	struct race *race = arg;
 	race->lookup = NULL;
 	end_lookup(race);
-	take_addresses(race, reason, found);
+	start_with_addresses(race, reason, found);
 }
 
 void race_resolve(struct race *race, const char *role, const char *host, int port)
@@ -268,7 +269,7 @@ void race_resolve(struct race *race, const char *role, const char *host, int por
 	}
 	found.n = 1;
 	bool fits = check_wants_family(check, found.item[0].ss_family);
-	take_addresses(race, fits ? REASON_OK : REASON_DNS_NO_ADDRESS, &found);
+	start_with_addresses(race, fits ? REASON_OK : REASON_DNS_NO_ADDRESS, &found);
 }
 
 /* ---- start, stop */

@@ -77,7 +77,7 @@ void race_start(struct race *race, const struct sockaddr_storage *addresses, int
 void race_hold(struct race_attempt *a);
 /* A has responded: stops all other attempts. May be called again. */
 void race_win(struct race_attempt *a);
-/* A has failed, and is stopped. DETAIL is taken. */
+/* A has failed, and is stopped. Takes ownership of DETAIL. */
 void race_fail(struct race_attempt *a, enum reason reason, char *detail);
 /* Fails A and returns true if the probe's own unit would drop its packets (unit_filter.h). Call it before connecting by TCP;
  * for a datagram, the kernel reports EPERM. */

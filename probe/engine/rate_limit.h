@@ -40,8 +40,8 @@ struct destination;
 struct host_limits {
 	struct destination *destinations; /* hash table by host, owned */
 	size_t sweep_at;                  /* number of hosts at which full buckets are looked for */
-	/* Changes whenever hosts were forgotten, so that places look for their buckets again. 0: the table
-	 * was never used. */
+	/* Changes whenever hosts were evicted, so that each struct place looks up its buckets
+	 * again. 0: the table was never used. */
 	uint64_t epoch;
 };
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * How credentials are found: each text of a result is read in several ways (as it is,
- * percent-decoded, as JSON or HTML). A reading is a list of bytes that know their place in the
- * text. Wherever several bytes in a row are part of a credential ("needle"), their places are
+ * How credentials are found: each string of a result is decoded in several ways (literally, percent-decoded, as JSON or HTML). Such a reading is a list of bytes, each with its position in the string. Wherever several bytes in a row are part of a credential ("needle"), their positions are
  * marked, and what was marked in any reading is replaced.
  */
 #include "probe/engine/redact.h"
@@ -153,7 +151,7 @@ static void collect(void *arg, const struct credential_place *at)
 {
 	struct needles *needles = arg;
 	const char *value = *at->value;
-	/* Its key is never sent, and pieces of its text stand in every certificate. */
+	/* The key of a client certificate is never sent, and parts of its PEM text occur in every certificate. */
 	if (value == NULL || strcmp(at->field->name, "client_certificate") == 0)
 		return;
 	if (at->secret != NULL || (at->field->flags & FIELD_SECRET) != 0 ||

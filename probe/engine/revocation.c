@@ -39,7 +39,7 @@ static void downloaded_cb(void *arg, struct job *job, struct result *result)
 	struct engine *engine = arg;
 	const struct download *d = job->download;
 	if (result->verdict == VERDICT_UP)
-		crl_cache_take(certs_crls(engine->certs), d->source, d->body.data,
+		crl_cache_store(certs_crls(engine->certs), d->source, d->body.data,
 			d->body.size_bytes, clock_now_ms(), certs_now_wall_ms(engine->certs));
 	else
 		crl_source_fail(d->source,
@@ -48,7 +48,7 @@ static void downloaded_cb(void *arg, struct job *job, struct result *result)
 	engine_resume_waiting(engine);
 }
 
-/* The download goes through the proxy of the monitor that has asked, which may be the only way out. */
+/* The download uses the proxy of the monitor that needs the list, since there may be no direct route. */
 static void download(const struct check *check, struct crl_source *source, const char *url)
 {
 	struct engine *engine = check->engine;

@@ -2,7 +2,7 @@
 /*
  * Looks up the certificates of a successful check in their issuers' revocation lists. That happens after the check has ended, so a
  * download is never part of a response time. The engine runs a download as an HTTP check of its own, under the same address policy
- * and limits. A list that cannot be had changes the detail of a result, and never its verdict.
+ * and limits. A list that cannot be downloaded changes the detail of a result, and never its verdict.
  */
 #ifndef QUORATE_PROBE_REVOCATION_H
 #define QUORATE_PROBE_REVOCATION_H
@@ -11,7 +11,7 @@
 #include "probe/tls/certs.h"
 #include "proto/base/buf.h"
 
-/* Of a job that downloads a list. */
+/* The state of a job that downloads a list. */
 struct download {
 	struct buf body;           /* filled by the check */
 	struct crl_source *source; /* borrowed */

@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TAG_BYTES 4 /* of the hash, which tell two shortened values apart */
+#define TAG_BYTES 4 /* bytes of the hash that distinguish two shortened values */
 #define CUT_BYTES (SEEN_TEXT_MAX_BYTES - sizeof("… #") - 2 * (size_t)TAG_BYTES)
 /* A longer value is hashed as it is: the search for credentials needs 20 times its size. */
 #define REDACTED_MAX_BYTES 4096
@@ -66,7 +66,7 @@ static void set(struct check *check, struct seen_hash hash, char *take)
 	check->result.seen = (struct seen_value){.hash = hash, .text = take};
 }
 
-void same_take(struct check *check, const char *data, size_t n)
+void same_record(struct check *check, const char *data, size_t n)
 {
 	struct seen_hash hash = hash_without_secrets(check, data, n);
 	/* Credentials are hidden before the cut, which could leave too little of one to be recognized. */
@@ -77,7 +77,7 @@ void same_take(struct check *check, const char *data, size_t n)
 	free(head);
 }
 
-void same_take_body(struct check *check, const char *data, size_t n)
+void same_record_body(struct check *check, const char *data, size_t n)
 {
 	struct seen_hash hash = hash_without_secrets(check, data, n);
 	char tag[2 * TAG_BYTES + 1];
@@ -86,14 +86,14 @@ void same_take_body(struct check *check, const char *data, size_t n)
 	set(check, hash, mem_printf("%zu byte%s #%s", n, n == 1 ? "" : "s", tag));
 }
 
-void same_take_absent(struct check *check)
+void same_record_absent(struct check *check)
 {
 	static const char absent[] = "\0absent";
 
 	set(check, hash_of(absent, sizeof(absent) - 1), NULL);
 }
 
-void same_refuse(struct check *check, const char *why)
+void same_record_unavailable(struct check *check, const char *why)
 {
 	set(check, (struct seen_hash){{0}}, utf8_clean(why, strlen(why), SEEN_TEXT_MAX_BYTES));
 }
@@ -101,7 +101,7 @@ void same_refuse(struct check *check, const char *why)
 /* ---- certificates */
 
 /* The form of curl's --pinnedpubkey. It stays the same when a certificate is renewed with its key. */
-static void take_key(struct check *check, const X509 *leaf)
+static void record_public_key(struct check *check, const X509 *leaf)
 {
 	unsigned char *der = NULL, digest[SHA256_DIGEST_LENGTH];
 	char text[sizeof("sha256//") + BASE64_SIZE(sizeof(digest))] = "sha256//";
@@ -109,15 +109,15 @@ static void take_key(struct check *check, const X509 *leaf)
 
 	if (n > 0 && EVP_Digest(der, (size_t)n, digest, NULL, EVP_sha256(), NULL) == 1) {
 		base64_encode(text + strlen(text), digest, sizeof(digest));
-		same_take(check, text, strlen(text));
+		same_record(check, text, strlen(text));
 	} else {
-		same_refuse(check, "the key of the certificate cannot be read");
+		same_record_unavailable(check, "the key of the certificate cannot be read");
 	}
 	OPENSSL_free(der);
 }
 
-/* An authority such as Let's Encrypt signs with several certificates in turn, which have only the organization in common. */
-static void take_issuer(struct check *check, const X509 *leaf)
+/* A CA such as Let's Encrypt signs with several certificates in turn, which have only the organization in common. */
+static void record_issuer(struct check *check, const X509 *leaf)
 {
 	const X509_NAME *name = X509_get_issuer_name(leaf);
 	int at = X509_NAME_get_index_by_NID(name, NID_organizationName, -1), n = -1;
@@ -129,21 +129,21 @@ static void take_issuer(struct check *check, const X509 *leaf)
 		n = ASN1_STRING_to_UTF8(
 			&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, at)));
 	if (n > 0)
-		same_take(check, (const char *)text, (size_t)n);
+		same_record(check, (const char *)text, (size_t)n);
 	else
-		same_take_absent(check);
+		same_record_absent(check);
 	OPENSSL_free(text);
 }
 
-void same_take_certificate(struct check *check, const SSL *ssl)
+void same_record_certificate(struct check *check, const SSL *ssl)
 {
 	int part = check->monitor->expect->same.certificate;
 	const X509 *leaf = part > SAME_CERTIFICATE_NONE ? SSL_get0_peer_certificate(ssl) : NULL;
 
 	if (leaf != NULL && part == SAME_CERTIFICATE_KEY)
-		take_key(check, leaf);
+		record_public_key(check, leaf);
 	else if (leaf != NULL)
-		take_issuer(check, leaf);
+		record_issuer(check, leaf);
 }
 
 /* ---- several addresses */

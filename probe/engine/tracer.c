@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Invariant: hops beyond `end` say nothing, since a nearer one has answered for the host or refused to pass anything on. */
+/* Invariant: hops beyond `end` are meaningless, since a nearer one is the host itself or has rejected the packets. */
 #include "probe/engine/tracer.h"
 
 #include "probe/engine/check.h"
@@ -17,17 +17,17 @@
 #include <string.h>
 #include <utlist.h>
 
-#define PASSES     2 /* a router may have dropped the first packet, or its own answer */
+#define PASSES     2 /* a router may have dropped the first packet, or its own response */
 #define SPACING_MS 20
-#define WAIT_MS    1000 /* for answers to the last packet of a pass */
+#define WAIT_MS    1000 /* for responses to the last packet of a pass */
 #define PAYLOAD    32
 
-struct answer {
+struct hop_response {
 	struct path *path;
 	struct syn syn;
 	int64_t sent_at_us;
 	int64_t rtt_us;
-	char by[NET_ADDRESS_SIZE]; /* empty: nobody has answered */
+	char by[NET_ADDRESS_SIZE]; /* empty: no response */
 };
 
 /* The use of one protocol. */
@@ -45,8 +45,8 @@ struct path {
 	struct resolver_query *query;
 	struct ping_listener listener;
 	union net_address to, from; /* `from` is `source`, if that is set */
-	struct answer hop[TRACE_HOPS_MAX];
-	int end;  /* number of hops that say something */
+	struct hop_response hop[TRACE_HOPS_MAX];
+	int end;  /* number of meaningful hops */
 	int next; /* the hop that the next packet is for */
 	int pass;
 	int64_t began_at_us;
@@ -69,7 +69,7 @@ static bool uses_tcp(const struct path *p)
 	return p->trace.port > 0;
 }
 
-static bool is_answered(const struct path *p, int index)
+static bool has_responded(const struct path *p, int index)
 {
 	return p->hop[index].by[0] != '\0';
 }
@@ -93,21 +93,21 @@ static void path_free(struct path *p)
 	free(p);
 }
 
-/* The number of hops up to the last one that answered. */
-static int answered(const struct path *p)
+/* The number of hops up to the last one that responded. */
+static int count_hops(const struct path *p)
 {
 	int n = p->end;
-	while (n > 0 && !is_answered(p, n - 1))
+	while (n > 0 && !has_responded(p, n - 1))
 		n--;
 	return n;
 }
 
 static void keep_hops(struct path *p)
 {
-	int n = answered(p);
+	int n = count_hops(p);
 	struct trace_hop *hops = mem_array((size_t)n + 1, sizeof(*hops));
 	for (int i = 0; i < n; i++) {
-		bool silent = !is_answered(p, i);
+		bool silent = !has_responded(p, i);
 		hops[i].address = silent ? NULL : mem_strdup(p->hop[i].by);
 		hops[i].rtt_us = silent ? UNSET : p->hop[i].rtt_us;
 	}
@@ -138,9 +138,9 @@ static void fail(struct path *p, const char *why)
 	timer_set(&p->turn, 0);
 }
 
-/* ---- answers */
+/* ---- responses */
 
-static void take_answer(struct answer *hop, const char *by, int64_t rtt_us)
+static void record_hop(struct hop_response *hop, const char *by, int64_t rtt_us)
 {
 	if (hop->by[0] != '\0')
 		return;
@@ -148,12 +148,12 @@ static void take_answer(struct answer *hop, const char *by, int64_t rtt_us)
 	hop->rtt_us = rtt_us;
 }
 
-/* The host itself has answered: it is that far away, or nearer. */
+/* The host itself has responded, so it is at most that many hops away. */
 static void on_reply(void *arg, int index, int64_t rtt_us, int64_t read_at_us UNUSED)
 {
 	struct path *p = arg;
 	int distance = index % TRACE_HOPS_MAX + 1;
-	take_answer(&p->hop[distance - 1], p->trace.address, rtt_us);
+	record_hop(&p->hop[distance - 1], p->trace.address, rtt_us);
 	if (distance <= p->end) {
 		p->end = distance;
 		p->trace.reached = true;
@@ -165,13 +165,13 @@ static void on_error(void *arg, int index, const struct ping_error *error)
 {
 	struct path *p = arg;
 	int distance = index % TRACE_HOPS_MAX + 1;
-	struct answer *hop = &p->hop[distance - 1];
+	struct hop_response *hop = &p->hop[distance - 1];
 	char by[NET_ADDRESS_SIZE];
 	if (error->by == NULL) {
 		fail(p, reason_text_en(error->reason));
 		return;
 	}
-	take_answer(hop, net_format(error->by, by), clock_now_us() - hop->sent_at_us);
+	record_hop(hop, net_format(error->by, by), clock_now_us() - hop->sent_at_us);
 	if (error->reason == REASON_L3_TTL_EXCEEDED || distance >= p->end)
 		return;
 	p->end = distance;
@@ -179,7 +179,7 @@ static void on_error(void *arg, int index, const struct ping_error *error)
 	mem_set(&p->trace.error, reason_text_en(error->reason));
 }
 
-/* ---- answers to a trace by TCP */
+/* ---- responses to a trace by TCP */
 
 static enum trace_outcome outcome_of(enum reason reason)
 {
@@ -197,14 +197,14 @@ static enum trace_outcome outcome_of(enum reason reason)
 
 static void on_syn_response(void *arg, enum reason reason, const char *by)
 {
-	struct answer *hop = arg;
+	struct hop_response *hop = arg;
 	struct path *p = hop->path;
 	int distance = (int)(hop - p->hop) + 1;
 	if (by == NULL && reason != REASON_OK && reason != REASON_TCP_REFUSED) {
 		fail(p, "the probe's system does not report which router responds");
 		return;
 	}
-	take_answer(hop, by != NULL ? by : p->trace.address, clock_now_us() - hop->sent_at_us);
+	record_hop(hop, by != NULL ? by : p->trace.address, clock_now_us() - hop->sent_at_us);
 	if (reason == REASON_L3_TTL_EXCEEDED || distance > p->end)
 		return;
 	p->end = distance;
@@ -241,7 +241,7 @@ static enum reason send_ping(struct path *p, int index, int ttl)
 	return pinger_send(engine_pinger(p->tracer->engine), &packet, &p->listener);
 }
 
-static enum reason send_syn(struct path *p, struct answer *hop, int ttl)
+static enum reason send_syn(struct path *p, struct hop_response *hop, int ttl)
 {
 	union net_address to = p->to;
 	net_set_port(&to.any, (int)p->trace.port);
@@ -272,16 +272,16 @@ static void begin_pass(struct path *p)
 		p->trace.ping = TRACE_PING_UNKNOWN;
 }
 
-/* The first hop from INDEX on that has not answered; at least `end` if there is none. */
+/* The first hop from INDEX on that has not responded; at least `end` if there is none. */
 static int next_silent(const struct path *p, int index)
 {
-	while (index < p->end && is_answered(p, index))
+	while (index < p->end && has_responded(p, index))
 		index++;
 	return index;
 }
 
-/* One packet, or the end of a pass. */
-static void take_turn(void *arg)
+/* Sends one packet, or ends a pass. */
+static void advance_trace(void *arg)
 {
 	struct path *p = arg;
 	bool is_complete = next_silent(p, 0) >= p->end && p->trace.ping != TRACE_PING_SILENT;
@@ -350,7 +350,7 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *f
 }
 
 /* Whether another path may be begun now. If so, it is counted. */
-static bool take_place(struct usage *u)
+static bool admit_trace(struct usage *u)
 {
 	int64_t now_ms = clock_now_ms(), *oldest_ms = &u->began_at_ms[u->next_began];
 	if (u->n_paths > TRACES_AT_ONCE || (*oldest_ms != 0 && now_ms - *oldest_ms < 60000))
@@ -377,7 +377,7 @@ static struct path *path_new(struct tracer *t, const struct trace_order *order)
 		p->hop[i].path = p;
 		syn_init(&p->hop[i].syn, t->loop, on_syn_response, &p->hop[i]);
 	}
-	timer_init(&p->turn, t->loop, take_turn, p);
+	timer_init(&p->turn, t->loop, advance_trace, p);
 	DL_APPEND2(t->paths, p, prev, next_path);
 	p->usage->n_paths++;
 	return p;
@@ -392,7 +392,7 @@ void tracer_start(struct tracer *t, const struct trace_order *order, bool may_us
 		fail(p, "this probe may not trace to this port");
 		return;
 	}
-	if (!take_place(p->usage)) {
+	if (!admit_trace(p->usage)) {
 		fail(p, "this probe has reached its rate limit for traces");
 		return;
 	}

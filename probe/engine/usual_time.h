@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Learns how long a target usually takes, and says from when on a check is late. The probe then
- * reports its suspicion at once, and other probes look while this check still waits for its
- * time-out. Pure functions.
+ * Learns how long a target usually takes, and computes when a check counts as late. The probe
+ * then reports its suspicion at once, so that other probes run a check while this one still
+ * waits for its timeout. Pure functions.
  */
 #ifndef QUORATE_PROBE_USUAL_TIME_H
 #define QUORATE_PROBE_USUAL_TIME_H

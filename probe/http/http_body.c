@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Receives the body of an answer: counts, limits and searches it. */
+/* Receives the body of a response: counts, limits and searches it. */
 #include "probe/http/http_body.h"
 
 #include "proto/base/mem.h"
@@ -72,7 +72,7 @@ static struct http_search *search_from(const struct http_body *b, const char *da
 	struct http_search *s = http_search_new(b->expect, set_of(b), charset_is_markup(b->type));
 
 	if (s != NULL)
-		http_search_take(s, data, n);
+		http_search_feed(s, data, n);
 	return s;
 }
 
@@ -105,15 +105,15 @@ static void search(struct http_body *b, const char *data, size_t n)
 	if (kept > 0) {
 		ensure(buf_add(&b->undeclared, data, kept) == 0);
 		if (b->search != NULL)
-			http_search_take(b->search, data, kept);
+			http_search_feed(b->search, data, kept);
 		if (kept == room)
 			apply_late_set(b);
 	}
 	if (b->search != NULL)
-		http_search_take(b->search, data + kept, n - kept);
+		http_search_feed(b->search, data + kept, n - kept);
 }
 
-/* Takes N bytes, which are within the limit. */
+/* Adds N bytes, which are within the limit. */
 static void add(struct http_body *b, const char *data, size_t n)
 {
 	size_t room = sizeof(b->head) - b->head_bytes, head = n < room ? n : room;
@@ -156,7 +156,7 @@ static bool borrow(struct http_body *b, size_t n)
 }
 
 /* Returns whether more data is accepted. */
-static bool take(struct http_body *b, const char *data, size_t n)
+static bool feed_body(struct http_body *b, const char *data, size_t n)
 {
 	do {
 		size_t left = b->max_bytes - b->bytes, part = n < left ? n : left;
@@ -174,7 +174,7 @@ static bool take(struct http_body *b, const char *data, size_t n)
 int http_body_take(struct http_body *b, const char *data, size_t n)
 {
 	if (!b->cut && n > 0)
-		b->cut = !take(b, data, n);
+		b->cut = !feed_body(b, data, n);
 	return b->cut ? -1 : 0;
 }
 
@@ -214,7 +214,7 @@ enum reason http_body_decode(const struct http_body *b, struct buf *decoded, con
 	*text = http_body_text(b, n);
 	if (b->cut)
 		*n = utf8_whole(*text, *n);
-	if (!charset_is_idle(set, *text, *n)) {
+	if (!charset_needs_no_conversion(set, *text, *n)) {
 		buf_init(decoded, CHARSET_GROWTH * *n);
 		if (charset_decode(set, *text, *n, decoded) == -1)
 			return not_convertible(b, detail);
@@ -269,7 +269,7 @@ char *http_body_excerpt(const struct http_body *b)
 	struct buf text;
 
 	buf_init(&text, CHARSET_GROWTH * sizeof(b->head));
-	if (charset_is_idle(set, b->head, utf8_whole(b->head, b->head_bytes)) ||
+	if (charset_needs_no_conversion(set, b->head, utf8_whole(b->head, b->head_bytes)) ||
 		charset_decode(set, b->head, b->head_bytes, &text) == -1)
 		return utf8_clean(b->head, b->head_bytes, BODY_EXCERPT_MAX_BYTES);
 	char *excerpt = utf8_clean(buf_text(&text), text.size_bytes, BODY_EXCERPT_MAX_BYTES);

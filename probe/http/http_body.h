@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The body of a response. While it arrives it is counted and limited, its beginning is kept for people, and expected strings
+ * The body of a response. While it arrives it is counted and limited, its beginning is kept as an excerpt, and expected strings
  * are searched in it (http_search.h). Only for regular expressions, JSON and values is the whole body kept.
  *
  * Reading stops at a first limit. If an expectation is undecided there, a body that may be extended is read on, up to a
@@ -26,8 +26,8 @@ struct http_body {
 	bool extended; /* `max_bytes` is the second limit */
 	bool cut;      /* the rest of the body was not read */
 	bool starved;  /* it was cut because the shared memory was used up */
-	bool endless; /* it is a stream, which is cut as soon as it can be judged (http_stream.c) */
-	int64_t judged_us;             /* time spent on trying that */
+	bool endless; /* it is a stream, which is cut as soon as it can be evaluated (http_stream.c) */
+	int64_t evaluation_us;         /* time spent on those evaluations */
 	int64_t total_bytes;           /* as declared by the response; UNSET: not declared */
 	char head[CHARSET_HEAD_BYTES]; /* the beginning of the body */
 	size_t head_bytes;
@@ -55,7 +55,7 @@ void http_body_clear(struct http_body *b);
 bool http_body_reads(const struct http_body *b);
 /* No more data will arrive. Applies a character set that was declared after the head. http_body_judge() calls it. */
 void http_body_end(struct http_body *b);
-/* Takes N bytes. Returns 0, or -1 when the body is cut and no more data should arrive. `type` must be set before. */
+/* Processes N bytes. Returns 0, or -1 when the body is cut and no more data should arrive. `type` must be set before. */
 MUST_CHECK int http_body_take(struct http_body *b, const char *data, size_t n);
 /* http_body_whole() returns an expectation that keeps the whole body, for callers that read it
  * themselves. http_body_text() returns that body. */
@@ -69,7 +69,7 @@ enum reason http_body_decode(const struct http_body *b, struct buf *decoded, con
  * read. */
 enum reason http_body_found(
 	struct http_body *b, uint32_t *found, char detail[RESULT_DETAIL_MAX_BYTES]);
-/* Returns the beginning of the body as UTF-8, for people. The caller frees it. */
+/* Returns the beginning of the body as UTF-8, for the result. The caller frees it. */
 char *http_body_excerpt(const struct http_body *b);
 /* Names the limit at which the body was cut, as a part of a sentence. Returns OUT. */
 #define HTTP_BODY_LIMIT_SIZE 128

@@ -22,7 +22,7 @@
 
 /* ---- texts and patterns */
 
-struct judge {
+struct body_evaluation {
 	const struct http_body *b;
 	const char *text; /* the body as UTF-8 */
 	size_t n;
@@ -34,7 +34,8 @@ struct judge {
 };
 
 PRINTF_LIKE(3, 4)
-static enum reason say(struct judge *j, enum reason reason, const char *format, ...)
+static enum reason report_failure(
+	struct body_evaluation *j, enum reason reason, const char *format, ...)
 {
 	va_list args;
 
@@ -45,21 +46,21 @@ static enum reason say(struct judge *j, enum reason reason, const char *format, 
 }
 
 /* Reports that a body was only read in part, and that RULE cannot be decided without the rest. */
-static enum reason needs_rest(struct judge *j, const char *rule)
+static enum reason needs_rest(struct body_evaluation *j, const char *rule)
 {
 	char limit[HTTP_BODY_LIMIT_SIZE];
 
 	j->needs_rest = true;
-	return say(j, REASON_INTERNAL_LIMIT, "\"%.*s\" needs all of the body: %s", SHOWN_MAX, rule,
-		http_body_limit(j->b, limit));
+	return report_failure(j, REASON_INTERNAL_LIMIT, "\"%.*s\" needs all of the body: %s",
+		SHOWN_MAX, rule, http_body_limit(j->b, limit));
 }
 
-static bool was_found(const struct judge *j, size_t bit)
+static bool was_found(const struct body_evaluation *j, size_t bit)
 {
 	return (j->found >> bit & 1) != 0;
 }
 
-static enum reason judge_texts(struct judge *j)
+static enum reason evaluate_strings(struct body_evaluation *j)
 {
 	const struct expect *e = j->b->expect;
 	const char *open =
@@ -71,28 +72,29 @@ static enum reason judge_texts(struct judge *j)
 		if (was_found(j, i) || *wanted == '\0')
 			continue;
 		if (!j->b->cut)
-			return say(j, REASON_CONTENT_MISSING, SAY_BODY SAY_LACKS " \"%.*s\"",
-				j->b->bytes, SHOWN_MAX, wanted);
+			return report_failure(j, REASON_CONTENT_MISSING,
+				SAY_BODY SAY_LACKS " \"%.*s\"", j->b->bytes, SHOWN_MAX, wanted);
 		open = wanted;
 	}
 	for (size_t i = 0; i < e->body_not_contains.n; i++)
 		if (was_found(j, PATTERNS_MAX + i))
-			return say(j, REASON_CONTENT_UNWANTED, SAY_BODY SAY_HAS " \"%.*s\"",
-				j->b->bytes, SHOWN_MAX, e->body_not_contains.item[i]);
+			return report_failure(j, REASON_CONTENT_UNWANTED,
+				SAY_BODY SAY_HAS " \"%.*s\"", j->b->bytes, SHOWN_MAX,
+				e->body_not_contains.item[i]);
 	return open != NULL ? needs_rest(j, open) : REASON_OK;
 }
 
 /* Whether a result is valid although the body may have been read in part. A match in the middle is,
  * but not one at the end, because the rest could have changed it. */
 static bool is_decided(
-	const struct judge *j, enum pattern_found found, const struct pattern_span *span)
+	const struct body_evaluation *j, enum pattern_found found, const struct pattern_span *span)
 {
 	return !j->b->cut || (found == PATTERN_FOUND && span->to < j->n);
 }
 
 /* SPANS and N_SPANS are as in pattern_find(). */
-static enum pattern_found find(struct judge *j, const char *regex, const char *data, size_t n,
-	struct pattern_span *spans, size_t n_spans)
+static enum pattern_found find(struct body_evaluation *j, const char *regex, const char *data,
+	size_t n, struct pattern_span *spans, size_t n_spans)
 {
 	char why[PATTERN_WHY_SIZE];
 	struct pattern *p = pattern_new(regex, why);
@@ -105,42 +107,42 @@ static enum pattern_found find(struct judge *j, const char *regex, const char *d
 	return found;
 }
 
-static enum reason gave_up(struct judge *j, const char *regex)
+static enum reason report_regex_limit(struct body_evaluation *j, const char *regex)
 {
-	return say(j, REASON_INTERNAL_LIMIT,
+	return report_failure(j, REASON_INTERNAL_LIMIT,
 		"the body (%zu bytes) could not be searched for \"%.*s\" " PATTERN_WITHIN_LIMITS,
 		j->b->bytes, SHOWN_MAX, regex);
 }
 
-static enum reason judge_regex(struct judge *j, const char *regex, bool wanted)
+static enum reason evaluate_regex(struct body_evaluation *j, const char *regex, bool wanted)
 {
 	struct pattern_span span;
 	enum pattern_found found = find(j, regex, j->text, j->n, &span, 1);
 
 	if (found == PATTERN_GAVE_UP)
-		return gave_up(j, regex);
+		return report_regex_limit(j, regex);
 	if (!is_decided(j, found, &span))
 		return needs_rest(j, regex);
 	if ((found == PATTERN_FOUND) == wanted)
 		return REASON_OK;
 	if (wanted)
-		return say(j, REASON_CONTENT_MISSING,
+		return report_failure(j, REASON_CONTENT_MISSING,
 			"nothing in the body (%zu bytes) matches \"%.*s\"", j->b->bytes, SHOWN_MAX,
 			regex);
 	size_t n = span.to - span.from;
-	return say(j, REASON_CONTENT_UNWANTED, "\"%.*s\" in the body matches \"%.*s\"",
+	return report_failure(j, REASON_CONTENT_UNWANTED, "\"%.*s\" in the body matches \"%.*s\"",
 		(int)(n < SHOWN_MAX ? n : SHOWN_MAX), j->text + span.from, SHOWN_MAX, regex);
 }
 
-static enum reason judge_regexes(struct judge *j)
+static enum reason evaluate_regexes(struct body_evaluation *j)
 {
 	const struct expect *e = j->b->expect;
 	enum reason reason = REASON_OK;
 
 	for (size_t i = 0; reason == REASON_OK && i < e->body_regex.n; i++)
-		reason = judge_regex(j, e->body_regex.item[i], true);
+		reason = evaluate_regex(j, e->body_regex.item[i], true);
 	for (size_t i = 0; reason == REASON_OK && i < e->body_not_regex.n; i++)
-		reason = judge_regex(j, e->body_not_regex.item[i], false);
+		reason = evaluate_regex(j, e->body_not_regex.item[i], false);
 	return reason;
 }
 
@@ -209,7 +211,7 @@ static double number_of(const char *text, size_t n)
  * counters of 64 bits are common. */
 static double number_value(const struct http_json_value *found, const json_t *seen)
 {
-	if (json_is_string(seen)) /* APIs write prices so, to keep them exact */
+	if (json_is_string(seen)) /* APIs write prices as strings, to keep them exact */
 		return number_of(json_string_value(seen), json_string_length(seen));
 	if (json_is_number(seen) || !is_number(found))
 		return json_is_number(seen) ? json_number_value(seen) : NAN;
@@ -219,7 +221,7 @@ static double number_value(const struct http_json_value *found, const json_t *se
 	return value;
 }
 
-static enum reason judge_match(struct judge *j, const struct json_rule *r,
+static enum reason evaluate_json_pattern(struct body_evaluation *j, const struct json_rule *r,
 	const struct http_json_value *found, const json_t *seen)
 {
 	bool text = json_is_string(seen);
@@ -227,10 +229,10 @@ static enum reason judge_match(struct judge *j, const struct json_rule *r,
 		text ? json_string_length(seen) : found->size_bytes, NULL, 0);
 
 	if (match == PATTERN_GAVE_UP)
-		return gave_up(j, r->matches);
+		return report_regex_limit(j, r->matches);
 	if (match == PATTERN_FOUND)
 		return REASON_OK;
-	return say(j, REASON_CONTENT_JSON, "%s is %.*s, which does not match \"%.*s\"",
+	return report_failure(j, REASON_CONTENT_JSON, "%s is %.*s, which does not match \"%.*s\"",
 		shown(r->pointer),
 		(int)(found->size_bytes < SHOWN_MAX ? found->size_bytes : SHOWN_MAX), found->text,
 		SHOWN_MAX, r->matches);
@@ -248,7 +250,7 @@ static bool differs_far(const json_t *seen, const char *expected, char place[DIF
 	return far;
 }
 
-static enum reason judge_found(struct judge *j, const struct json_rule *r,
+static enum reason evaluate_json_value(struct body_evaluation *j, const struct json_rule *r,
 	const struct http_json_value *found, const json_t *seen)
 {
 	int n = (int)(found->size_bytes < SHOWN_MAX ? found->size_bytes : SHOWN_MAX);
@@ -256,47 +258,52 @@ static enum reason judge_found(struct judge *j, const struct json_rule *r,
 	char place[DIFFERENCE_SIZE];
 
 	if (!r->exists)
-		return say(j, REASON_CONTENT_JSON, "%s is present (%.*s) and must not be",
-			shown(r->pointer), n, found->text);
+		return report_failure(j, REASON_CONTENT_JSON,
+			"%s is present (%.*s) and must not be", shown(r->pointer), n, found->text);
 	if (r->equals != NULL && !equals(found, seen, r->equals))
 		return differs_far(seen, r->equals, place)
-			       ? say(j, REASON_CONTENT_JSON, "%.80s %s", shown(r->pointer), place)
-			       : say(j, REASON_CONTENT_JSON, SAY_INSTEAD_OF, shown(r->pointer), n,
-					 found->text, SHOWN_MAX, r->equals);
+			       ? report_failure(j, REASON_CONTENT_JSON, "%.80s %s",
+					 shown(r->pointer), place)
+			       : report_failure(j, REASON_CONTENT_JSON, SAY_INSTEAD_OF,
+					 shown(r->pointer), n, found->text, SHOWN_MAX, r->equals);
 	if (r->not_equals != NULL && equals(found, seen, r->not_equals))
-		return say(j, REASON_CONTENT_JSON, "%s is %.*s, which it must not be",
+		return report_failure(j, REASON_CONTENT_JSON, "%s is %.*s, which it must not be",
 			shown(r->pointer), n, found->text);
 	if (!isnan(r->less) && !(number < r->less))
-		return say(j, REASON_CONTENT_JSON, "%s is %.*s, which is not below %.10g",
-			shown(r->pointer), n, found->text, r->less);
+		return report_failure(j, REASON_CONTENT_JSON,
+			"%s is %.*s, which is not below %.10g", shown(r->pointer), n, found->text,
+			r->less);
 	if (!isnan(r->greater) && !(number > r->greater))
-		return say(j, REASON_CONTENT_JSON, "%s is %.*s, which is not above %.10g",
-			shown(r->pointer), n, found->text, r->greater);
-	return r->matches != NULL ? judge_match(j, r, found, seen) : REASON_OK;
+		return report_failure(j, REASON_CONTENT_JSON,
+			"%s is %.*s, which is not above %.10g", shown(r->pointer), n, found->text,
+			r->greater);
+	return r->matches != NULL ? evaluate_json_pattern(j, r, found, seen) : REASON_OK;
 }
 
 /* Returns OK if the body is JSON. FOUND->text is NULL if it has nothing at POINTER. */
-static enum reason find_json(struct judge *j, const char *pointer, struct http_json_value *found)
+static enum reason find_json(
+	struct body_evaluation *j, const char *pointer, struct http_json_value *found)
 {
 	*found = (struct http_json_value){0};
 	if (j->b->cut)
 		return needs_rest(j, shown(pointer));
 	if (j->json_until_us != INT64_MAX && clock_spent_us() > j->json_until_us)
-		return say(j, REASON_INTERNAL_LIMIT,
+		return report_failure(j, REASON_INTERNAL_LIMIT,
 			"the rules of expect.json need more than the limit of 1 s for this body (%zu bytes)",
 			j->b->bytes);
 	switch (http_json_find(j->text, j->n, pointer, found)) {
 	case HTTP_JSON_TOO_DEEP:
-		return say(j, REASON_INTERNAL_LIMIT, HTTP_JSON_TOO_DEEP_TEXT);
+		return report_failure(j, REASON_INTERNAL_LIMIT, HTTP_JSON_TOO_DEEP_TEXT);
 	case HTTP_JSON_INVALID:
-		return say(j, REASON_CONTENT_NOT_JSON, "the body (%zu bytes) is not valid JSON%s",
-			j->b->bytes, j->b->bytes == 0 ? ": it is empty" : "");
+		return report_failure(j, REASON_CONTENT_NOT_JSON,
+			"the body (%zu bytes) is not valid JSON%s", j->b->bytes,
+			j->b->bytes == 0 ? ": it is empty" : "");
 	default:
 		return REASON_OK;
 	}
 }
 
-static enum reason judge_json(struct judge *j, const struct json_rule *r)
+static enum reason evaluate_json_rule(struct body_evaluation *j, const struct json_rule *r)
 {
 	struct http_json_value found;
 	enum reason reason = find_json(j, r->pointer, &found);
@@ -305,17 +312,17 @@ static enum reason judge_json(struct judge *j, const struct json_rule *r)
 		return reason;
 	if (found.text == NULL)
 		return !r->exists ? REASON_OK
-				  : say(j, REASON_CONTENT_JSON, "the JSON body has no %s",
-					    shown(r->pointer));
+				  : report_failure(j, REASON_CONTENT_JSON,
+					    "the JSON body has no %s", shown(r->pointer));
 	json_t *seen = http_json_scalar(&found);
-	reason = judge_found(j, r, &found, seen);
+	reason = evaluate_json_value(j, r, &found, seen);
 	json_decref(seen);
 	return reason;
 }
 
 /* ---- a number */
 
-static enum reason value_of_json(struct judge *j, double *value)
+static enum reason value_of_json(struct body_evaluation *j, double *value)
 {
 	const char *pointer = j->b->expect->value.json;
 	struct http_json_value found;
@@ -324,27 +331,29 @@ static enum reason value_of_json(struct judge *j, double *value)
 	if (reason != REASON_OK)
 		return reason;
 	if (found.text == NULL)
-		return say(j, REASON_CONTENT_NO_VALUE, "the JSON body has no %s", shown(pointer));
+		return report_failure(
+			j, REASON_CONTENT_NO_VALUE, "the JSON body has no %s", shown(pointer));
 	bool text = *found.text == '"' && found.size_bytes >= 2;
 	*value = number_of(found.text + text, found.size_bytes - (text ? 2 : 0));
 	if (!isnan(*value))
 		return REASON_OK;
-	return say(j, REASON_CONTENT_NO_VALUE, "%s is %.*s, which is not a number", shown(pointer),
-		(int)(found.size_bytes < SHOWN_MAX ? found.size_bytes : SHOWN_MAX), found.text);
+	return report_failure(j, REASON_CONTENT_NO_VALUE, "%s is %.*s, which is not a number",
+		shown(pointer), (int)(found.size_bytes < SHOWN_MAX ? found.size_bytes : SHOWN_MAX),
+		found.text);
 }
 
-static enum reason value_of_regex(struct judge *j, double *value)
+static enum reason value_of_regex(struct body_evaluation *j, double *value)
 {
 	const char *regex = j->b->expect->value.regex;
 	struct pattern_span spans[2];
 	enum pattern_found found = find(j, regex, j->text, j->n, spans, 2);
 
 	if (found == PATTERN_GAVE_UP)
-		return gave_up(j, regex);
+		return report_regex_limit(j, regex);
 	if (!is_decided(j, found, spans))
 		return needs_rest(j, regex);
 	if (found == PATTERN_ABSENT)
-		return say(j, REASON_CONTENT_NO_VALUE,
+		return report_failure(j, REASON_CONTENT_NO_VALUE,
 			"nothing in the body (%zu bytes) matches \"%.*s\"", j->b->bytes, SHOWN_MAX,
 			regex);
 	const struct pattern_span *at = spans[1].from != PATTERN_NO_SPAN ? &spans[1] : &spans[0];
@@ -352,22 +361,23 @@ static enum reason value_of_regex(struct judge *j, double *value)
 	*value = number_of(j->text + at->from, n);
 	if (!isnan(*value))
 		return REASON_OK;
-	return say(j, REASON_CONTENT_NO_VALUE, "the match of \"%.*s\" is not a number: \"%.*s\"",
-		SHOWN_MAX, regex, (int)(n < SHOWN_MAX ? n : SHOWN_MAX), j->text + at->from);
+	return report_failure(j, REASON_CONTENT_NO_VALUE,
+		"the match of \"%.*s\" is not a number: \"%.*s\"", SHOWN_MAX, regex,
+		(int)(n < SHOWN_MAX ? n : SHOWN_MAX), j->text + at->from);
 }
 
 /* ---- the whole body */
 
-static enum reason judge_all(struct judge *j, double *value)
+static enum reason evaluate_all(struct body_evaluation *j, double *value)
 {
 	const struct expect *e = j->b->expect;
-	enum reason reason = judge_texts(j);
+	enum reason reason = evaluate_strings(j);
 
 	if (reason == REASON_OK)
-		reason = judge_regexes(j);
+		reason = evaluate_regexes(j);
 	j->json_until_us = e->json.n > 1 ? clock_spent_us() + JSON_BUDGET_US : INT64_MAX;
 	for (size_t i = 0; reason == REASON_OK && i < e->json.n; i++)
-		reason = judge_json(j, (const struct json_rule *)e->json.item + i);
+		reason = evaluate_json_rule(j, (const struct json_rule *)e->json.item + i);
 	if (reason == REASON_OK && e->value.json != NULL)
 		reason = value_of_json(j, value);
 	else if (reason == REASON_OK && e->value.regex != NULL)
@@ -375,7 +385,7 @@ static enum reason judge_all(struct judge *j, double *value)
 	return reason;
 }
 
-static enum reason judge_body(struct judge *j, struct http_body *b, double *value)
+static enum reason evaluate_body(struct body_evaluation *j, struct http_body *b, double *value)
 {
 	struct buf decoded = {0};
 
@@ -388,7 +398,7 @@ static enum reason judge_body(struct judge *j, struct http_body *b, double *valu
 	if (reason == REASON_OK && b->needs_whole)
 		reason = http_body_decode(b, &decoded, &j->text, &j->n, j->detail);
 	if (reason == REASON_OK)
-		reason = judge_all(j, value);
+		reason = evaluate_all(j, value);
 	buf_clear(&decoded);
 	return reason;
 }
@@ -396,20 +406,20 @@ static enum reason judge_body(struct judge *j, struct http_body *b, double *valu
 enum reason http_body_judge(
 	struct http_body *b, double *value, char detail[RESULT_DETAIL_MAX_BYTES])
 {
-	struct judge j = {.detail = detail};
+	struct body_evaluation j = {.detail = detail};
 
 	http_body_end(b);
-	return judge_body(&j, b, value);
+	return evaluate_body(&j, b, value);
 }
 
 bool http_body_is_decided(struct http_body *b)
 {
 	char detail[RESULT_DETAIL_MAX_BYTES];
-	struct judge j = {.detail = detail};
+	struct body_evaluation j = {.detail = detail};
 	double value;
 
-	b->cut = true; /* an expectation that needs the rest now says so */
-	(void)judge_body(&j, b, &value);
+	b->cut = true; /* so that an expectation that needs the rest sets needs_rest */
+	(void)evaluate_body(&j, b, &value);
 	b->cut = false;
 	return !j.needs_rest;
 }

@@ -378,7 +378,7 @@ static void start_hop(struct http_chain *chain)
 		.logs_in = target,
 		.shows_certificate = target,
 		.other_origin = !http_url_same_host(asked->url, chain->url),
-		.first = chain->n_hops == 0 && !asked->is_told,
+		.first = chain->n_hops == 0 && !asked->url_from_response,
 		.follows = chain->rules.follow > 0,
 		.expect = chain->rules.expect,
 		.keeps_body = asked->keeps_body,

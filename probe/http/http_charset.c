@@ -15,7 +15,7 @@
 #define BAD_MAX     10000 /* a text with more invalid characters is in another set */
 #define REPLACEMENT "\xef\xbf\xbd"
 
-/* The size of a character, and so how much is skipped where there is none. */
+/* The size of a character, which determines how much of an invalid sequence is skipped. */
 enum unit {
 	BYTE,
 	ONE_OR_TWO, /* the first of two bytes has its highest bit set */
@@ -24,12 +24,12 @@ enum unit {
 };
 
 struct charset {
-	const char *name;  /* name for people */
+	const char *name;  /* name for messages */
 	const char *iconv; /* name for iconv; as in browsers, it may be a larger set */
 	enum unit unit;
-	/* So many characters of valid UTF-8, without an invalid one, cannot be an accident in this
-	 * set. */
-	int doubt;
+	/* A text with this many valid non-ASCII UTF-8 characters, and no invalid one, is treated
+	 * as UTF-8. 0: never. */
+	int utf8_threshold;
 	const char *labels; /* other names, with letters and digits only (Unicode TS #22, 1.4) */
 };
 
@@ -235,11 +235,11 @@ static void scan_utf8(struct utf8_scan *u, const char *data, size_t n, bool last
 
 static bool is_utf8(const struct utf8_scan *u, const struct charset *set)
 {
-	return set->doubt > 0 && !u->invalid &&
-	       (u->characters == 0 || u->characters >= (size_t)set->doubt);
+	return set->utf8_threshold > 0 && !u->invalid &&
+	       (u->characters == 0 || u->characters >= (size_t)set->utf8_threshold);
 }
 
-bool charset_is_idle(const struct charset *set, const char *data, size_t n)
+bool charset_needs_no_conversion(const struct charset *set, const char *data, size_t n)
 {
 	struct utf8_scan u = {.invalid = false};
 	if (set == NULL)
@@ -290,7 +290,7 @@ void charset_reader_free(struct charset_reader *r)
 }
 
 /* The number of bytes to skip at AT, where no character begins. */
-static size_t bytes_of_none(const struct charset *set, const char *at, size_t left)
+static size_t invalid_length(const struct charset *set, const char *at, size_t left)
 {
 	static const char alone[] = "\x80\xa0\xff"; /* these are never the first of two bytes */
 	if (set->unit == TWO)
@@ -322,7 +322,7 @@ static void convert(struct charset_reader *r, char *in, size_t n, struct buf *ou
 		/* The next byte decides how many invalid bytes are skipped. */
 		if (n <= (why == EINVAL ? WAITING_BYTES : 1))
 			break;
-		size_t none = bytes_of_none(r->set, in, n);
+		size_t none = invalid_length(r->set, in, n);
 		r->failed =
 			++r->bad > BAD_MAX || buf_add(out, REPLACEMENT, strlen(REPLACEMENT)) == -1;
 		in += none;
@@ -335,7 +335,7 @@ static void convert(struct charset_reader *r, char *in, size_t n, struct buf *ou
 /* Converts ISO-2022-JP to EUC-JP, which has the same characters in eight bits. OUT has room for 2 *
  * N + 1 bytes. Returns the length. This is needed because iconv's ISO-2022-JP lacks half-width letters
  * and the characters that Windows has added, which browsers can read. */
-static size_t widen(struct charset_reader *r, const char *data, size_t n, char *out)
+static size_t iso2022_to_euc(struct charset_reader *r, const char *data, size_t n, char *out)
 {
 	size_t length = 0;
 	for (size_t i = 0; i < n; i++) {
@@ -358,12 +358,12 @@ static size_t widen(struct charset_reader *r, const char *data, size_t n, char *
 	return length;
 }
 
-static void take_step(struct charset_reader *r, const char *data, size_t n, struct buf *out)
+static void convert_step(struct charset_reader *r, const char *data, size_t n, struct buf *out)
 {
 	char in[WAITING_BYTES + 2 * STEP_BYTES + 1];
 	memcpy(in, r->waiting, r->n_waiting);
 	if (r->set->unit == ESCAPED)
-		n = widen(r, data, n, in + r->n_waiting);
+		n = iso2022_to_euc(r, data, n, in + r->n_waiting);
 	else
 		memcpy(in + r->n_waiting, data, n);
 	convert(r, in, r->n_waiting + n, out);
@@ -379,17 +379,17 @@ static void finish(struct charset_reader *r, struct buf *out)
 		    convert_piece(r->cd, NULL, NULL, out) != 0;
 }
 
-void charset_reader_take(
+void charset_reader_feed(
 	struct charset_reader *r, const char *data, size_t n, bool last, struct buf *out)
 {
 	scan_utf8(&r->utf8, data, n, last);
 	for (size_t at = 0; at < n && !r->failed; at += STEP_BYTES)
-		take_step(r, data + at, n - at < STEP_BYTES ? n - at : STEP_BYTES, out);
+		convert_step(r, data + at, n - at < STEP_BYTES ? n - at : STEP_BYTES, out);
 	if (last && !r->failed)
 		finish(r, out);
 }
 
-bool charset_reader_is_idle(const struct charset_reader *r)
+bool charset_reader_is_ignored(const struct charset_reader *r)
 {
 	return r->failed || is_utf8(&r->utf8, r->set);
 }
@@ -399,7 +399,7 @@ int charset_decode(const struct charset *set, const char *data, size_t n, struct
 	struct charset_reader *r = charset_reader_new(set);
 	if (r == NULL)
 		return -1;
-	charset_reader_take(r, data, n, true, out);
+	charset_reader_feed(r, data, n, true, out);
 	bool failed = r->failed;
 	charset_reader_free(r);
 	if (!failed)

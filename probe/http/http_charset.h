@@ -18,8 +18,7 @@
 
 struct charset; /* static; NULL means UTF-8 */
 
-/* The character set of a body that begins with the N bytes at HEAD. TYPE is the Content-Type of the
- * answer; NULL: there is none. */
+/* The character set of a body that begins with the N bytes at HEAD. TYPE is the Content-Type of the response; NULL: there is none. */
 const struct charset *charset_of(const char *type, const char *head, size_t n);
 /* Whether the body is markup whose set is declared neither in TYPE nor in the N bytes at HEAD. */
 bool charset_is_undeclared(const char *type, const char *head, size_t n);
@@ -28,7 +27,7 @@ bool charset_is_markup(const char *type);
 const char *charset_name(const struct charset *set);
 /* Whether the N bytes at DATA need no conversion, although they are declared as SET: they are
  * ASCII, or UTF-8 with a wrong declaration. */
-bool charset_is_idle(const struct charset *set, const char *data, size_t n);
+bool charset_needs_no_conversion(const struct charset *set, const char *data, size_t n);
 /* Converts the N bytes at DATA to UTF-8, with U+FFFD for invalid characters. OUT is empty, and
  * needs room for CHARSET_GROWTH as many bytes. Returns 0, or -1 if this machine cannot convert from
  * SET. */
@@ -41,9 +40,9 @@ struct charset_reader *charset_reader_new(const struct charset *set);
 void charset_reader_free(struct charset_reader *r);
 /* Adds the text of the N bytes at DATA to OUT, which needs room for CHARSET_GROWTH * (N + 16) bytes. An incomplete character
  * waits for the next piece, unless this is the LAST one. */
-void charset_reader_take(
+void charset_reader_feed(
 	struct charset_reader *r, const char *data, size_t n, bool last, struct buf *out);
 /* Whether the output so far is to be ignored, because the body is not in the declared set. */
-bool charset_reader_is_idle(const struct charset_reader *r);
+bool charset_reader_is_ignored(const struct charset_reader *r);
 
 #endif

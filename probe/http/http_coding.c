@@ -27,7 +27,7 @@ static bool is_compressed(const struct http_hop *hop)
 	return false;
 }
 
-static bool take_decoded(void *arg, const char *data, size_t n)
+static bool on_decoded_data(void *arg, const char *data, size_t n)
 {
 	return http_body_take(arg, data, n) == 0;
 }
@@ -37,13 +37,13 @@ enum http_decoder_state http_coding_take(
 {
 	const char *value;
 	if (hop->unfolds && hop->decoder == NULL && hop->body.bytes == 0 && is_compressed(hop)) {
-		hop->decoder = http_decoder_new(nested_max_bytes, take_decoded, &hop->body);
+		hop->decoder = http_decoder_new(nested_max_bytes, on_decoded_data, &hop->body);
 		for (size_t i = 0; (value = coding_of(hop, i)) != NULL; i++)
 			http_decoder_add(hop->decoder, value);
 	}
 	if (hop->decoder != NULL)
 		return http_decoder_write(hop->decoder, data, n);
-	return take_decoded(&hop->body, data, n) ? HTTP_DECODER_OK : HTTP_DECODER_STOPPED;
+	return on_decoded_data(&hop->body, data, n) ? HTTP_DECODER_OK : HTTP_DECODER_STOPPED;
 }
 
 void http_coding_explain(const struct http_hop *hop, char detail[RESULT_DETAIL_MAX_BYTES])
@@ -54,7 +54,7 @@ void http_coding_explain(const struct http_hop *hop, char detail[RESULT_DETAIL_M
 		http_decoder_error(hop->decoder));
 }
 
-/* With request.compression, an uncompressed body has this size too, because the coordinator could not tell its result from
+/* With request.compression, an uncompressed body has this size too, because the coordinator could not otherwise distinguish its result from
  * that of an older probe. */
 int64_t http_coding_decoded_bytes(const struct http_hop *hop)
 {
@@ -64,7 +64,7 @@ int64_t http_coding_decoded_bytes(const struct http_hop *hop)
 								  : UNSET;
 }
 
-bool http_coding_is_folded(const struct http_hop *hop)
+bool http_coding_is_compressed(const struct http_hop *hop)
 {
 	return !hop->unfolds && is_compressed(hop);
 }

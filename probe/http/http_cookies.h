@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The cookies that a site has set, as libcurl lists them, and those that a monitor states in a header. */
+/* The cookies that a site has set, as libcurl lists them, and those that a monitor sets in a header. */
 #ifndef QUORATE_PROBE_HTTP_COOKIES_H
 #define QUORATE_PROBE_HTTP_COOKIES_H
 

@@ -48,7 +48,7 @@ struct flow {
 
 /* ---- the header */
 
-/* Returns the next coding of IANA's registry in *VALUE, and moves behind it. Other words are skipped. */
+/* Returns the next coding of IANA's registry in *VALUE, and advances past it. Other words are skipped. */
 static enum coding next_coding(const char **value)
 {
 	static const struct {

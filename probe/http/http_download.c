@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Fetches a file for the probe itself (struct download), which wants the body instead of a verdict on it. */
+/* Fetches a file for the probe itself (struct download), which needs the body and not a verdict. */
 #include "probe/http/http_chain.h"
 
 #include "probe/engine/revocation.h"

@@ -105,7 +105,7 @@ bool http_early_is_complete(const struct http_hop *hop, CURLcode code)
 }
 
 /* The request has not reached the application. Node.js 18 sends status 403 in place of the alert. */
-static bool refuses_http1(const struct http_hop *hop)
+static bool rejects_http1(const struct http_hop *hop)
 {
 	return !hop->reused && (hop->cert.alert_received == TLS1_AD_NO_APPLICATION_PROTOCOL ||
 				       (hop->status == 403 && url_is_https(hop->request.url) &&
@@ -122,7 +122,7 @@ bool http_early_repeats(struct http_chain *chain, enum reason reason)
 	const struct http_hop *hop = &chain->hop;
 	struct job *job = chain->check->job;
 
-	if (http_early_avoids_http2(chain) && refuses_http1(hop)) {
+	if (http_early_avoids_http2(chain) && rejects_http1(hop)) {
 		chain->bodies_avoid_http2 = false;
 		job->needs_http2 = true;
 		return true;

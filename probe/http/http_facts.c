@@ -169,8 +169,8 @@ enum reason http_hop_timed_out(const struct http_hop *hop)
 	return hop->phases.first_byte_us == UNSET ? REASON_TLS_TIMEOUT : REASON_HTTP_TIMEOUT;
 }
 
-/* Whether ERROR can concern an open connection. Otherwise it is left from an address that was tried
- * before. */
+/* Whether ERROR can concern an open connection. Otherwise it is left over from an address that
+ * was tried before. */
 static bool is_of_a_connection(long error)
 {
 	return error == ECONNRESET || error == EPIPE || error == ETIMEDOUT;
@@ -212,7 +212,7 @@ static enum reason reason_of_code(const struct http_hop *hop, CURLcode code)
 	switch (code) {
 	case CURLE_OK:
 		return REASON_OK;
-	case CURLE_COULDNT_CONNECT: /* reset before libcurl took it, or opened again */
+	case CURLE_COULDNT_CONNECT: /* reset before libcurl got the socket, or a second connection has failed */
 		return reason_of_errno(hop, REASON_TCP_FAILED);
 	case CURLE_OPERATION_TIMEDOUT:
 		return http_hop_timed_out(hop);
@@ -326,7 +326,7 @@ void http_hop_explain(
 			snprintf(out, room, "%s%s%.150s", reason_text_en(reason),
 				hop->error[0] != '\0' ? ": " : "", hop->error);
 	}
-	/* In TLS 1.3 a reset may overtake the alert with which a server refuses the client. */
+	/* In TLS 1.3 a reset may overtake the alert with which a server rejects the client. */
 	char note[CERT_IDENTITY_NOTE_SIZE];
 	size_t n = strlen(out);
 	if (hop->status == UNSET && hop->cert.identity != NULL)

@@ -20,18 +20,18 @@ struct hsts_host {
 /* ---- the header (section 6.1) */
 
 /* Each of these reads a part at *AT, and the blanks after it. */
-static struct url_part take_token(const char **at)
+static struct url_part read_hsts_token(const char **at)
 {
 	struct url_part token = {*at, strcspn(*at, BLANKS "()<>@,;:\\\"/[]?={}")};
 	*at += token.n + strspn(*at + token.n, BLANKS);
 	return token;
 }
 
-static struct url_part take_value(const char **at)
+static struct url_part read_hsts_value(const char **at)
 {
 	const char *end = *at;
 	if (*end != '"')
-		return take_token(at);
+		return read_hsts_token(at);
 	for (end++; *end != '"'; end += *end == '\\' && end[1] != '\0' ? 2 : 1)
 		if (*end == '\0')
 			return (struct url_part){0}; /* the caller stops at the quote */
@@ -56,10 +56,10 @@ static int64_t parse(const char *at, bool *subdomains)
 	do {
 		struct url_part value = {0};
 		at += strspn(at, BLANKS);
-		struct url_part name = take_token(&at);
+		struct url_part name = read_hsts_token(&at);
 		if (*at == '=') {
 			at += 1 + strspn(at + 1, BLANKS);
-			value = take_value(&at);
+			value = read_hsts_value(&at);
 		}
 		if (url_part_is(name, "max-age")) {
 			if (age_s != -1 || (age_s = seconds_of(value)) == -1)

@@ -18,8 +18,8 @@
 #define LIBCURL_BYTES   6144
 #define LIBCURL_COOKIES 100
 
-/* The last header of this NAME in the monitor; NULL: there is none. */
-static const char *stated(const struct http_hop *hop, const char *name)
+/* The value of the monitor's last header with this NAME; NULL: there is none. */
+static const char *monitor_header(const struct http_hop *hop, const char *name)
 {
 	const struct pairs *own = hop->request.headers;
 	for (size_t i = own != NULL ? own->n : 0; i > 0; i--)
@@ -28,12 +28,13 @@ static const char *stated(const struct http_hop *hop, const char *name)
 	return NULL;
 }
 
-/* libcurl would send a header Cookie as a second line beside the cookies that it keeps, which servers misread. So the stated cookies
- * are an addition to its own line. They are never stored with the site's cookies, which go to more origins than credentials. */
-static void add_stated(struct http_hop *hop, const struct curl_slist *jar,
+/* libcurl would send the monitor's Cookie header as a second line beside the cookies that it
+ * stores, which servers misread. So the monitor's cookies are appended to libcurl's line. They
+ * are never stored with the site's cookies, which go to more origins than credentials. */
+static void add_monitor_cookies(struct http_hop *hop, const struct curl_slist *jar,
 	const struct cookie_request *request, char **line)
 {
-	const char *all = hop->request.own_headers ? stated(hop, "Cookie") : NULL;
+	const char *all = hop->request.own_headers ? monitor_header(hop, "Cookie") : NULL;
 	if (all == NULL)
 		return;
 	char *rest = http_cookies_not_replaced(all, jar, request);
@@ -47,7 +48,7 @@ static void add_stated(struct http_hop *hop, const struct curl_slist *jar,
 long http_jar_prepare(struct http_hop *hop, size_t other_bytes)
 {
 	/* libcurl chooses cookies by the header Host, if there is one. */
-	const char *named = hop->request.other_origin ? NULL : stated(hop, "Host");
+	const char *named = hop->request.other_origin ? NULL : monitor_header(hop, "Host");
 	char host[URL_HOST_SIZE];
 	const struct cookie_request request = {
 		host, url_split(hop->request.url).path.at, hop->https};
@@ -65,7 +66,7 @@ long http_jar_prepare(struct http_hop *hop, size_t other_bytes)
 	bool lends = n > LIBCURL_COOKIES || (n > 0 && strlen(line) + other_bytes > LIBCURL_BYTES);
 	if (!lends)
 		explicit_bzero(line, strlen(line));
-	add_stated(hop, jar, &request, &line);
+	add_monitor_cookies(hop, jar, &request, &line);
 	long bytes = (long)strlen(line);
 	if (bytes > 0) {
 		hop->usual = false; /* no other check may get a handle with this option */

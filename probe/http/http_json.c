@@ -79,7 +79,7 @@ static int read_digits(struct cursor *c)
 	return c->p > first ? 0 : -1;
 }
 
-static bool take(struct cursor *c, const char *accepted)
+static bool accept_one_of(struct cursor *c, const char *accepted)
 {
 	if (c->p == c->end || *c->p == '\0' || strchr(accepted, *c->p) == NULL)
 		return false;
@@ -89,14 +89,14 @@ static bool take(struct cursor *c, const char *accepted)
 
 static int read_number(struct cursor *c)
 {
-	(void)take(c, "-");
-	if (!take(c, "0") && read_digits(c) == -1)
+	(void)accept_one_of(c, "-");
+	if (!accept_one_of(c, "0") && read_digits(c) == -1)
 		return -1;
-	if (take(c, ".") && read_digits(c) == -1)
+	if (accept_one_of(c, ".") && read_digits(c) == -1)
 		return -1;
-	if (!take(c, "eE"))
+	if (!accept_one_of(c, "eE"))
 		return 0;
-	(void)take(c, "+-");
+	(void)accept_one_of(c, "+-");
 	return read_digits(c);
 }
 

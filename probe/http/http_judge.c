@@ -61,7 +61,7 @@ static bool line_equals(const struct header_rule *rule, const char *value)
 							   : strcmp(rule->equals, value) == 0;
 }
 
-static enum pattern_found line_fits(
+static enum pattern_found header_line_matches(
 	const struct header_rule *rule, const char *value, int64_t *left_us)
 {
 	if (rule->equals != NULL && !line_equals(rule, value))
@@ -69,7 +69,7 @@ static enum pattern_found line_fits(
 	return rule->matches != NULL ? match(rule->matches, value, left_us) : PATTERN_FOUND;
 }
 
-static enum reason judge_header(
+static enum reason evaluate_header(
 	const struct http_hop *hop, const struct header_rule *rule, int64_t *left_us, char *detail)
 {
 	const size_t room = RESULT_DETAIL_MAX_BYTES;
@@ -84,7 +84,8 @@ static enum reason judge_header(
 				rule->name, SHOWN_MAX, http_header_value(line));
 			return REASON_HTTP_HEADER;
 		}
-		enum pattern_found found = line_fits(rule, http_header_value(line), left_us);
+		enum pattern_found found =
+			header_line_matches(rule, http_header_value(line), left_us);
 		if (found == PATTERN_FOUND)
 			return REASON_OK;
 		if (found == PATTERN_GAVE_UP) {
@@ -108,20 +109,21 @@ static enum reason judge_header(
 	return REASON_HTTP_HEADER;
 }
 
-static enum reason judge_headers(
+static enum reason evaluate_headers(
 	const struct http_hop *hop, const struct expect *expect, char *detail)
 {
 	int64_t left_us = PATTERN_BUDGET_US;
 	enum reason reason = REASON_OK;
 	for (size_t i = 0; reason == REASON_OK && i < expect->headers.n; i++)
-		reason = judge_header(hop, (const struct header_rule *)expect->headers.item + i,
+		reason = evaluate_header(hop, (const struct header_rule *)expect->headers.item + i,
 			&left_us, detail);
 	return reason;
 }
 
 /* ---- the number */
 
-static void cross(struct check *check, const struct value_rule *rule, double value, bool above)
+static void apply_value_thresholds(
+	struct check *check, const struct value_rule *rule, double value, bool above)
 {
 	const struct threshold_number *t = above ? &rule->above : &rule->below;
 	bool critical = above ? value >= t->critical : value <= t->critical;
@@ -146,7 +148,7 @@ static void note_redirect(const struct http_hop *hop, char *detail)
 		finding);
 }
 
-static enum reason judge_body(struct http_chain *chain, char *detail)
+static enum reason evaluate_response_body(struct http_chain *chain, char *detail)
 {
 	struct check *check = chain->check;
 	const struct value_rule *rule = &chain->rules.expect->value;
@@ -162,12 +164,12 @@ static enum reason judge_body(struct http_chain *chain, char *detail)
 		return reason;
 	check->result.value = value;
 	check_trace(check, "the number in the body is %.10g", value);
-	cross(check, rule, value, true);
-	cross(check, rule, value, false);
+	apply_value_thresholds(check, rule, value, true);
+	apply_value_thresholds(check, rule, value, false);
 	return reason;
 }
 
-/* The URL of the last answer, as results show it. */
+/* The URL of the last response, as results show it. */
 static const char *shown_url(const struct http_chain *chain)
 {
 	const char *shown = chain->request.shown;
@@ -193,6 +195,6 @@ enum reason http_judge(struct http_chain *chain, char detail[RESULT_DETAIL_MAX_B
 			http_version_names[expect->http_version]);
 		return REASON_HTTP_VERSION;
 	}
-	reason = judge_headers(hop, expect, detail);
-	return reason != REASON_OK ? reason : judge_body(chain, detail);
+	reason = evaluate_headers(hop, expect, detail);
+	return reason != REASON_OK ? reason : evaluate_response_body(chain, detail);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Compares the last answer of an http check with what its monitor expects. */
+/* Compares the last response of an http check with what its monitor expects. */
 #ifndef QUORATE_PROBE_HTTP_JUDGE_H
 #define QUORATE_PROBE_HTTP_JUDGE_H
 

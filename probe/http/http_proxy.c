@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Requests through an HTTP proxy, which must be configured in the probe's own file. For https,
+ * Requests through an HTTP proxy, which must be configured in the probe's configuration. For https,
  * WebSocket and gRPC the proxy gets a CONNECT, for http the request itself. Only the proxy may know
  * the name of the target. If the probe can find its addresses, or the URL has one, the address policy
- * is applied before anything is sent. The addresses of the proxy itself need no permission, because
- * the file names it.
+ * is applied before anything is sent. The addresses of the proxy itself need no permission, because the configuration names it.
  */
 #include "probe/http/http_hop.h"
 #include "proto/base/mem.h"
@@ -66,8 +65,8 @@ static long connect_status(const struct http_hop *hop)
 	return status;
 }
 
-/* Whether the proxy has refused by its rules or for want of a login. That says nothing about the
- * target. */
+/* Whether the proxy has rejected the request by its rules, or for lack of a login. That says
+ * nothing about the target. */
 static bool is_refusal(int64_t status)
 {
 	return status == 401 || status == 403 || status == 405 || status == 407;
@@ -89,7 +88,7 @@ static bool has_several_proxies(const struct http_hop *hop)
 	       (via->amount > 1 || strchr(via->value, ',') != NULL);
 }
 
-/* For plain http, only headers tell an error of the proxy from a response of the target: that of RFC 9209, or those of
+/* For plain http, only headers distinguish an error of the proxy from a response of the target: that of RFC 9209, or those of
  * Squid and Tinyproxy. After several proxies they may come from the target's own reverse proxy. */
 static bool is_error_of_proxy(const struct http_hop *hop)
 {

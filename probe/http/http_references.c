@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Knows the names that people and programs use in texts. HTML has 2,000 more, mostly for rare
- * signs. */
+/* Supports the common named references. HTML has 2,000 more, mostly for rare symbols. */
 #include "probe/http/http_references.h"
 
 #include "proto/base/mem.h"
@@ -94,7 +93,7 @@ static size_t blank_length(const char *at, size_t left)
 	return left >= 3 && memcmp(at, narrow, 3) == 0 ? 3 : 0;
 }
 
-/* Reads a reference, or for a READER also a no-break space, at AT, where LEFT bytes remain. Returns its length, and
+/* Reads a reference, or, if READER (the text as a reader sees it), also a no-break space, at AT, where LEFT bytes remain. Returns its length, and
  * in OUT the character that it stands for, with *N bytes. 0: there is none. */
 static size_t read_reference(const char *at, size_t left, bool reader, char out[4], size_t *n)
 {

@@ -210,7 +210,7 @@ bool http_request_is_usual(const struct http_hop *hop)
 	       !hop->request.closes;
 }
 
-static int refuse_cookies(struct http_hop *hop)
+static int fail_cookie_limit(struct http_hop *hop)
 {
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	snprintf(detail, sizeof(detail),
@@ -230,7 +230,7 @@ int http_request_prepare(struct http_hop *hop)
 	if (hop->request.shared != NULL) {
 		curl_handle_use_cookies(hop->handle, hop->request.shared);
 		if ((cookie_bytes = http_jar_prepare(hop, url_and_login_bytes(hop))) == -1)
-			return refuse_cookies(hop);
+			return fail_cookie_limit(hop);
 	}
 	if (hop->usual) {
 		set_upload_buffer(hop, 0);

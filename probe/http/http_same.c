@@ -13,7 +13,7 @@
 #define TREE_MAX_BYTES 65536 /* a larger object is compared as it is written */
 
 /* Several lines of a header mean the same as one with commas (RFC 9110, section 5.3). */
-static void take_header(struct check *check, const struct http_hop *hop, const char *name)
+static void record_header_value(struct check *check, const struct http_hop *hop, const char *name)
 {
 	struct curl_header *line;
 	struct buf all;
@@ -24,24 +24,24 @@ static void take_header(struct check *check, const struct http_hop *hop, const c
 		if (buf_printf(&all, "%s%s", n > 0 ? ", " : "", http_header_value(line)) == -1)
 			break;
 	if (n > 0)
-		same_take(check, buf_text(&all), all.size_bytes);
+		same_record(check, buf_text(&all), all.size_bytes);
 	else
-		same_take_absent(check);
+		same_record_absent(check);
 	buf_clear(&all);
 }
 
 /* Servers differ in escapes, white space and the order of members. A body that is not JSON does not have the member. */
-static void take_json(struct check *check, const char *text, size_t n, const char *pointer)
+static void record_json_value(struct check *check, const char *text, size_t n, const char *pointer)
 {
 	struct http_json_value found;
 	enum http_json state = http_json_find(text, n, pointer, &found);
 
 	if (state == HTTP_JSON_TOO_DEEP) {
-		same_refuse(check, HTTP_JSON_TOO_DEEP_TEXT);
+		same_record_unavailable(check, HTTP_JSON_TOO_DEEP_TEXT);
 		return;
 	}
 	if (state != HTTP_JSON_FOUND) {
-		same_take_absent(check);
+		same_record_absent(check);
 		return;
 	}
 	bool parsed = strchr("\"[{", *found.text) != NULL && found.size_bytes <= TREE_MAX_BYTES;
@@ -50,17 +50,18 @@ static void take_json(struct check *check, const char *text, size_t n, const cha
 	/* Not dump_json(): the digest must equal that of released probes. */
 	char *sorted = json_dumps(value, JSON_COMPACT | JSON_SORT_KEYS);
 	if (json_is_string(value))
-		same_take(check, json_string_value(value), json_string_length(value));
+		same_record(check, json_string_value(value), json_string_length(value));
 	else if (sorted != NULL)
-		same_take(check, sorted, strlen(sorted));
+		same_record(check, sorted, strlen(sorted));
 	else
-		same_take(check, found.text, found.size_bytes);
+		same_record(check, found.text, found.size_bytes);
 	free(sorted);
 	json_decref(value);
 }
 
 /* A match in a body that was CUT counts, unless the rest could have made it longer. */
-static void take_match(struct check *check, const char *text, size_t n, const char *regex, bool cut)
+static void record_regex_match(
+	struct check *check, const char *text, size_t n, const char *regex, bool cut)
 {
 	char why[PATTERN_WHY_SIZE];
 	int64_t left_us = PATTERN_BUDGET_US;
@@ -71,18 +72,19 @@ static void take_match(struct check *check, const char *text, size_t n, const ch
 
 	pattern_free(p);
 	if (found == PATTERN_GAVE_UP) {
-		same_refuse(check, "the body could not be searched " PATTERN_WITHIN_LIMITS);
+		same_record_unavailable(
+			check, "the body could not be searched " PATTERN_WITHIN_LIMITS);
 	} else if (cut && (found != PATTERN_FOUND || spans[0].to == n)) {
-		same_refuse(check, CUT_OFF);
+		same_record_unavailable(check, CUT_OFF);
 	} else if (found == PATTERN_ABSENT) {
-		same_take_absent(check);
+		same_record_absent(check);
 	} else {
 		const struct pattern_span *at = &spans[spans[1].from != PATTERN_NO_SPAN];
-		same_take(check, text + at->from, at->to - at->from);
+		same_record(check, text + at->from, at->to - at->from);
 	}
 }
 
-static void take_from_text(
+static void record_from_body(
 	struct check *check, const struct http_body *body, const struct same_rule *rule)
 {
 	char why[RESULT_DETAIL_MAX_BYTES];
@@ -91,30 +93,30 @@ static void take_from_text(
 	size_t n;
 
 	if (http_body_decode(body, &decoded, &text, &n, why) != REASON_OK)
-		same_refuse(check, why);
+		same_record_unavailable(check, why);
 	else if (rule->json != NULL)
-		take_json(check, text, n, rule->json);
+		record_json_value(check, text, n, rule->json);
 	else
-		take_match(check, text, n, rule->regex, body->cut);
+		record_regex_match(check, text, n, rule->regex, body->cut);
 	buf_clear(&decoded);
 }
 
-void http_same_take(struct check *check, const struct http_hop *hop)
+void http_same_record(struct check *check, const struct http_hop *hop)
 {
 	const struct same_rule *rule = &check->monitor->expect->same;
 	size_t n;
 
 	if (rule->header != NULL) {
-		take_header(check, hop, rule->header);
+		record_header_value(check, hop, rule->header);
 	} else if (rule->certificate > SAME_CERTIFICATE_NONE) {
-		if (!hop->https) /* otherwise the handshake has taken it */
-			same_take_absent(check);
+		if (!hop->https) /* otherwise the handshake has recorded it */
+			same_record_absent(check);
 	} else if (hop->body.cut && rule->regex == NULL) {
-		same_refuse(check, CUT_OFF);
+		same_record_unavailable(check, CUT_OFF);
 	} else if (rule->body) {
 		const char *data = http_body_text(&hop->body, &n);
-		same_take_body(check, data, n);
+		same_record_body(check, data, n);
 	} else {
-		take_from_text(check, &hop->body, rule);
+		record_from_body(check, &hop->body, rule);
 	}
 }

@@ -87,11 +87,11 @@ static void search_piece(struct http_search *s, const char *data, size_t n, bool
 	if (s->reader == NULL)
 		return;
 	buf_reset(&s->piece);
-	charset_reader_take(s->reader, data, n, last, &s->piece);
+	charset_reader_feed(s->reader, data, n, last, &s->piece);
 	search_text(s, &s->converted, buf_text(&s->piece), s->piece.size_bytes, last);
 }
 
-void http_search_take(struct http_search *s, const char *data, size_t n)
+void http_search_feed(struct http_search *s, const char *data, size_t n)
 {
 	for (size_t at = 0; at < n; at += PIECE_BYTES)
 		search_piece(s, data + at, n - at < PIECE_BYTES ? n - at : PIECE_BYTES, false);
@@ -104,8 +104,8 @@ void http_search_end(struct http_search *s)
 
 uint32_t http_search_found(const struct http_search *s)
 {
-	return s->reader == NULL || charset_reader_is_idle(s->reader) ? s->received.found
-								      : s->converted.found;
+	return s->reader == NULL || charset_reader_is_ignored(s->reader) ? s->received.found
+									 : s->converted.found;
 }
 
 static void note_strings(struct http_search *s, const struct strings *strings, bool markup)

@@ -16,7 +16,7 @@ struct http_search;
 struct http_search *http_search_new(
 	const struct expect *expect, const struct charset *set, bool markup);
 void http_search_free(struct http_search *s);
-void http_search_take(struct http_search *s, const char *data, size_t n);
+void http_search_feed(struct http_search *s, const char *data, size_t n);
 /* The body is complete. May be called again. */
 void http_search_end(struct http_search *s);
 /* A bit for each string that was found so far: first those of body_contains, and from PATTERNS_MAX on those of

@@ -20,9 +20,9 @@
  * byte before other checks have a turn. Ordinary bodies have a hundred pieces in a turn. */
 #define PIECES_MAX 2000
 
-/* libcurl 7.88 does not notice the end of an answer by HTTP/2 that comes before the request's body is
- * sent, and may stop with the rest of a body in its own buffer. So it has to look at the transfer again. */
-#define LOOK_EVERY_US 50000
+/* libcurl 7.88 does not notice the end of a response by HTTP/2 that comes before the request's body is
+ * sent, and may stop with the rest of a body in its own buffer. So it is made to process the transfer again at this interval. */
+#define RESUME_INTERVAL_US 50000
 
 /* Who uses an open socket; both are NULL if nobody does. */
 struct user {
@@ -109,10 +109,10 @@ static bool speaks_http2(const struct http_hop *hop)
 	return version == CURL_HTTP_VERSION_2_0;
 }
 
-/* Ends a pause of the transfer, which makes libcurl look at it at once. This is only possible outside of
+/* Ends a pause of the transfer, which makes libcurl process it at once. This is only possible outside of
  * its callbacks. A transfer by HTTP/2 may have no pause, so one has to begin first.
  * Undocumented: that a pause and its end have this effect at any stage. Test: grpc in tests/e2e. */
-static void go_on(void *arg)
+static void resume_transfer(void *arg)
 {
 	struct http_hop *hop = arg;
 	if (hop->easy == NULL)
@@ -122,26 +122,26 @@ static void go_on(void *arg)
 	if (http2)
 		(void)curl_easy_pause(hop->easy, CURLPAUSE_SEND);
 	(void)curl_easy_pause(hop->easy, CURLPAUSE_CONT);
-	if (!hop->headers_ended && hop->header_looks > 0) {
-		hop->header_looks--;
+	if (!hop->headers_ended && hop->header_retries > 0) {
+		hop->header_retries--;
 		http_socket_go_on(hop, 0);
 	} else if (http2) {
-		http_socket_go_on(hop, LOOK_EVERY_US);
+		http_socket_go_on(hop, RESUME_INTERVAL_US);
 	}
 }
 
 /* libcurl 7.88 delivers one buffer of the headers that it has received, and then waits for the socket, which may have
- * nothing more. The immediate looks are limited, because a newer libcurl may really be waiting for the server. */
+ * nothing more. The immediate retries are limited, because a newer libcurl may really be waiting for the server. */
 void http_socket_await_headers(struct http_hop *hop)
 {
-	hop->header_looks = HTTP_HEADER_BYTES_MAX / HTTP_READ_BYTES + 1;
+	hop->header_retries = HTTP_HEADER_BYTES_MAX / HTTP_READ_BYTES + 1;
 	http_socket_go_on(hop, 0);
 }
 
 void http_socket_go_on(struct http_hop *hop, int64_t delay_us)
 {
 	if (hop->go_on.loop == NULL)
-		timer_init(&hop->go_on, hop->check->loop, go_on, hop);
+		timer_init(&hop->go_on, hop->check->loop, resume_transfer, hop);
 	timer_set_us(&hop->go_on, delay_us);
 }
 
@@ -153,7 +153,7 @@ int64_t http_socket_arrival_us(const struct http_hop *hop)
 	return hop->asked_at_us != 0 && at_us >= hop->asked_at_us ? at_us : 0;
 }
 
-bool http_socket_must_rest(struct http_hop *hop)
+bool http_socket_must_pause(struct http_hop *hop)
 {
 	uint32_t turn = (uint32_t)*curl_loop_turn(engine_curl(hop->check->engine));
 	if (hop->pieces_turn != turn) {

@@ -2,7 +2,7 @@
 /*
  * Responses that have no end: events, cameras, radio. Reading stops as soon as the rest cannot change the verdict.
  *
- * Only the media type tells a stream from a page that stalls halfway, which is a failure.
+ * Only the media type distinguishes a stream from a page that stalls halfway, which is a failure.
  */
 #include "probe/http/http_hop.h"
 
@@ -15,7 +15,7 @@
 
 #define EVENTS "text/event-stream"
 /* The body is evaluated again for each piece, until that has taken this long in total. */
-#define JUDGING_MAX_US (10 * PATTERN_BUDGET_US)
+#define STREAM_EVALUATION_MAX_US (10 * PATTERN_BUDGET_US)
 
 static bool begins(const char *text, const char *prefix)
 {
@@ -60,10 +60,10 @@ bool http_stream_headers_suffice(struct http_hop *hop)
 bool http_stream_body_suffices(struct http_hop *hop)
 {
 	struct http_body *b = &hop->body;
-	if (!b->endless || b->bytes == 0 || b->judged_us > JUDGING_MAX_US)
+	if (!b->endless || b->bytes == 0 || b->evaluation_us > STREAM_EVALUATION_MAX_US)
 		return false;
 	int64_t began_at_us = clock_now_us();
 	bool decided = http_body_is_decided(b);
-	b->judged_us += clock_now_us() - began_at_us;
+	b->evaluation_us += clock_now_us() - began_at_us;
 	return decided && stop(hop);
 }

@@ -14,7 +14,7 @@
 #include <string.h>
 
 #define EARLY_MS         60000
-#define LIFE_USUAL_S     300 /* of a token whose end was not said */
+#define LIFE_USUAL_S     300 /* of a token without expires_in */
 #define LIFE_MAX_S       86400
 #define TOKEN_MAX_SIZE   16384
 #define BACKOFF_FIRST_MS 30000 /* doubled with each further rejected token */
@@ -159,7 +159,7 @@ void http_token_ask(struct http_hop *hop, struct check *check, http_hop_fn done,
 	http_hop_start(hop, check, &request, done, arg);
 }
 
-/* ---- the answer */
+/* ---- the response */
 
 /* The value at POINTER as a new reference; NULL: there is none. */
 static json_t *value_at_pointer(const struct http_hop *hop, const char *pointer)
@@ -186,13 +186,13 @@ static int64_t life_ms(const struct http_hop *hop)
 	json_t *value = value_at_pointer(hop, "/expires_in");
 	double s = json_is_number(value) ? json_number_value(value)
 		   : json_is_string(value)
-			   ? strtod(json_string_value(value), NULL) /* some do that */
+			   ? strtod(json_string_value(value), NULL) /* some servers send a string */
 			   : LIFE_USUAL_S;
 	json_decref(value);
 	return (int64_t)(s > 0 && s < LIFE_MAX_S ? s : s > 0 ? LIFE_MAX_S : 0) * 1000;
 }
 
-/* Section 5.2: what is wrong stands in `error` and `error_description`. */
+/* Section 5.2: `error` and `error_description` describe the failure. */
 static void explain(const struct http_hop *hop, char detail[RESULT_DETAIL_MAX_BYTES])
 {
 	char *error = text_at(hop, "/error"), *more = text_at(hop, "/error_description");

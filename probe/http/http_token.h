@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Access tokens by OAuth 2 client credentials (RFC 6749, section 4.4): a check shows the token of its monitor, and a probe asks for
- * a new one when it has none, or a minute before the old one ends.
+ * Access tokens by OAuth 2 client credentials (RFC 6749, section 4.4): a check sends the token of its monitor, and a probe requests a new one when it has none, or a minute before the old one expires.
  *
  * A token that the target rejects is replaced for the next check. If its successor is rejected too, a new token is unlikely
  * to help, so each further one is kept for longer. Some providers limit or bill the tokens of a client.
@@ -21,9 +20,9 @@ enum token_use {
 
 /* Whether the monitor of CHECK needs a token that its job does not have. */
 bool http_token_is_missing(const struct check *check);
-/* Asks for one. HOP and the callback are as in http_hop_start(). */
+/* Requests a token. HOP and the callback are as in http_hop_start(). */
 void http_token_ask(struct http_hop *hop, struct check *check, http_hop_fn done, void *arg);
-/* Keeps the token that the answer in HOP has. Returns OK, or why there is none, with a DETAIL. */
+/* Stores the token from the response in HOP. Returns OK, or why there is none, with a DETAIL. */
 enum reason http_token_take(const struct http_hop *hop, char detail[RESULT_DETAIL_MAX_BYTES]);
 /* Adds the response in HOP, which is no redirect to follow, to *USE. */
 void http_token_note(enum token_use *use, const struct http_hop *hop);

@@ -5,9 +5,9 @@
 
 #include <sys/socket.h>
 
-/* libcurl does not say that the server has closed the connection while there may be more to send. So
- * the socket is looked at this often. */
-#define LOOK_EVERY_US 200000
+/* libcurl does not report that the server has closed the connection while there may be more to
+ * send. So the socket is polled at this interval. */
+#define CLOSE_POLL_US 200000
 
 static long status_of(const struct http_hop *hop)
 {
@@ -30,7 +30,7 @@ static bool stays_with_http(const struct http_hop *hop)
 	       (status != 401 || hop->check->monitor->request->auth.scheme != AUTH_DIGEST);
 }
 
-/* libcurl asks for more to send. There is nothing until the server has answered; and nothing at all if
+/* libcurl asks for more to send. There is nothing until the server has responded; and nothing at all if
  * it stays with HTTP, so that libcurl does not wait for the end of the request. */
 static size_t send_more(char *out, size_t size, size_t n, void *arg)
 {
@@ -42,7 +42,7 @@ static size_t send_more(char *out, size_t size, size_t n, void *arg)
 	if (written > 0)
 		return written;
 	if (!talk->is_over(hop->request.talk_arg) && !server_has_gone(hop)) {
-		http_socket_go_on(hop, LOOK_EVERY_US);
+		http_socket_go_on(hop, CLOSE_POLL_US);
 		return CURL_READFUNC_PAUSE;
 	}
 	hop->talk_ended = true;
@@ -56,8 +56,8 @@ void http_upgrade_prepare(struct http_hop *hop)
 	curl_easy_setopt(hop->easy, CURLOPT_UPLOAD, 1L);
 	curl_easy_setopt(hop->easy, CURLOPT_READFUNCTION, send_more);
 	curl_easy_setopt(hop->easy, CURLOPT_READDATA, hop);
-	/* Without a value, these headers are not sent, and libcurl does what belongs to them no more: it
-	 * would send chunks, and wait for the status 100. */
+	/* Without a value, these headers are not sent, and libcurl omits the behaviour that they
+	 * imply: sending chunks, and waiting for the status 100. */
 	hop->headers = curl_slist_append(hop->headers, "Transfer-Encoding:");
 	hop->headers = curl_slist_append(hop->headers, "Expect:");
 }
@@ -69,14 +69,14 @@ void http_upgrade_headers_ended(struct http_hop *hop)
 		return;
 	hop->talks = status == 101;
 	if (hop->talks)
-		hop->request.talk->take(hop->request.talk_arg, "", 0);
+		hop->request.talk->receive(hop->request.talk_arg, "", 0);
 	http_socket_go_on(hop, 0);
 }
 
 bool http_upgrade_take(struct http_hop *hop, const char *data, size_t n)
 {
 	const struct http_upgrade *talk = hop->request.talk;
-	talk->take(hop->request.talk_arg, data, n);
+	talk->receive(hop->request.talk_arg, data, n);
 	hop->talk_ended = talk->is_over(hop->request.talk_arg);
 	if (!hop->talk_ended)
 		http_socket_go_on(hop, 0);

@@ -56,8 +56,8 @@ void agent_add(struct agent *a, struct result *take, int64_t ended_at_ms);
  * dropped. */
 void agent_suspect(struct agent *a, const struct suspicion *s);
 /* Reports a traceroute, whose content now belongs to the agent. Without a session it is dropped. */
-void agent_tell_trace(struct agent *a, struct trace *take);
-/* Like agent_tell_trace(), for a screenshot. */
+void agent_send_trace(struct agent *a, struct trace *take);
+/* Like agent_send_trace(), for a screenshot. */
 void agent_send_picture(struct agent *a, struct picture *take);
 /* The probe does not check MONITOR any more. */
 void agent_forget(struct agent *a, const struct id *monitor);

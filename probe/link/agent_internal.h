@@ -7,7 +7,7 @@
 #include "probe/link/agent.h"
 #include "probe/link/backlog.h"
 
-#define FLUSH_MS 200 /* so long a result may wait for others to join the report */
+#define FLUSH_MS 200 /* how long a result may wait for others to join the report */
 /* Old results in one report; the coordinator needs some milliseconds to read them. */
 #define HISTORY_MAX 250
 
@@ -25,8 +25,8 @@ struct agent {
 
 	enum agent_state state;
 	struct timer retry; /* WAITING: the next hello */
-	int attempts;       /* attempts that were answered since the last session that lasted */
-	int silences;       /* hellos, or in a session reports, without an answer, in a row */
+	int attempts;       /* attempts that got a response, since the last session that lasted */
+	int silences;       /* consecutive hellos, or reports in a session, without a response */
 	bool silence_told;
 	char *refusal; /* the last refusal that was logged */
 
@@ -36,12 +36,12 @@ struct agent {
 	int64_t revision;    /* revision of the last orders */
 	bool has_orders;     /* orders have arrived in this session */
 	struct timer report; /* the next report */
-	struct timer poll;   /* the next request for orders, after an answer that made no sense */
+	struct timer poll;   /* the next request for orders, after an invalid response */
 	int64_t reported_at_ms, flush_at_ms, not_before_ms, seen_retry_at_ms;
-	int64_t unanswered_at_ms; /* when the first report was sent that has no answer */
-	int64_t took_ms;          /* how long the last answer took */
+	int64_t unanswered_at_ms; /* when the first report without a response was sent */
+	int64_t took_ms;          /* how long the last response took */
 	size_t batch_max, batch;  /* results in a report: the limit, and those in the present one */
-	/* Limit for old results; lower when the coordinator answers slowly. */
+	/* Limit for old results; lower when the coordinator responds slowly. */
 	size_t history_max;
 
 	struct suspicion suspicion[SUSPICIONS_PER_REPORT_MAX]; /* to be sent with the next report */
@@ -51,7 +51,7 @@ struct agent {
 	struct picture picture[PICTURE_ORDERS_MAX]; /* each gets a report of its own */
 	size_t n_pictures;
 	bool sent_picture; /* with the last report */
-	/* To be confirmed with the next report; confirmed in the present one. */
+	/* Whether the next report confirms that the pins are stored, and whether the one in flight does. */
 	bool pins_kept, pins_said;
 	enum self_test self_test;
 	int64_t lag_us, clock_offset_ms;
@@ -70,7 +70,7 @@ void agent_look_drained(struct agent *a);
 /* Sets the timer of the next report. If a report is under way, this happens when it ends. */
 void agent_plan_report(struct agent *a);
 void agent_report_cb(void *arg);
-/* Frees the paths that wait for the next report. */
+/* Frees the traces that wait for the next report. */
 void agent_drop_traces(struct agent *a);
 void agent_drop_pictures(struct agent *a);
 void agent_on_receipt(struct agent *a, const struct receipt *receipt);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Sends results: decides which report takes them, what the coordinator's answer means for them, and
+ * Sends results: decides which report carries them, what the coordinator's response means for them, and
  * when they are written to the spool. Results that can still be votes go first, and old ones fill
  * the rest of the report.
  */
@@ -14,18 +14,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The coordinator answers within 1 s, and within 3 s to a probe that sends too much. */
+/* The coordinator responds within 1 s, and within 3 s to a probe that sends too much. */
 #define REPORT_WAIT_MS     2000
 #define REPORT_WAIT_MAX_MS 5000
 #define SEEN_RETRY_MS      5000
 /* After a report that exceeded the limits, which count by the second. */
-#define BUSY_PAUSE_MS   4000
-#define HISTORY_SLOW_MS 400 /* if the answer takes longer, the next report has fewer old results */
-#define HISTORY_MIN     20
-#define SPOOL_TURN_MS   10 /* pause between two writes while there are more results */
-#define AGE_MAX_MS      (INT64_C(365) * 86400000) /* the coordinator's limit is a little higher */
+#define BUSY_PAUSE_MS 4000
+#define HISTORY_SLOW_MS                                                                            \
+	400 /* if the response takes longer, the next report has fewer old results */
+#define HISTORY_MIN   20
+#define SPOOL_TURN_MS 10 /* pause between two writes while there are more results */
+#define AGE_MAX_MS    (INT64_C(365) * 86400000) /* the coordinator's limit is a little higher */
 
-static void earlier(int64_t *at_ms, int64_t candidate_at_ms)
+static void lower_to(int64_t *at_ms, int64_t candidate_at_ms)
 {
 	if (candidate_at_ms < *at_ms)
 		*at_ms = candidate_at_ms;
@@ -39,14 +40,14 @@ void agent_plan_report(struct agent *a)
 	int64_t now_ms = clock_now_ms();
 	int64_t at_ms = a->reported_at_ms + a->heartbeat_ms;
 	if (a->n_suspicions > 0 || a->n_traces > 0 || a->n_pictures > 0)
-		earlier(&at_ms, now_ms);
+		lower_to(&at_ms, now_ms);
 	if (b->waiting &&
 		(backlog_urgent(b, now_ms) || b->n_waiting >= (int64_t)a->batch_max || a->drained))
-		earlier(&at_ms, now_ms);
+		lower_to(&at_ms, now_ms);
 	else if (b->waiting)
-		earlier(&at_ms, a->flush_at_ms);
+		lower_to(&at_ms, a->flush_at_ms);
 	if (b->seen || (spool_waiting(a->spool) > 0 && !a->drained))
-		earlier(&at_ms, a->seen_retry_at_ms);
+		lower_to(&at_ms, a->seen_retry_at_ms);
 	if (at_ms < a->not_before_ms)
 		at_ms = a->not_before_ms;
 	timer_set(&a->report, at_ms > now_ms ? at_ms - now_ms : 0);
@@ -87,9 +88,9 @@ static char *encode_report(
 }
 
 /*
- * How long to wait for the answer to this report. A lost packet can hold up a connection for many
- * seconds. The next report brings the kernel to repeat it, since the other end says what is missing
- * as soon as it gets later bytes. A coordinator that answers slowly is given more time.
+ * How long to wait for the response to this report. A lost packet can stall a connection for
+ * many seconds. The next report triggers its retransmission, since the peer reports the gap as
+ * soon as it gets later bytes. A coordinator that responds slowly is given more time.
  */
 static int64_t patience_ms(const struct agent *a)
 {
@@ -108,7 +109,7 @@ void agent_report_cb(void *arg)
 
 	size_t size_bytes = 0;
 	char *text;
-	/* A screenshot takes half of a message. It goes without results, and takes turns with them. */
+	/* A screenshot takes half of a message. It goes without results, and alternates with them. */
 	a->sent_picture = a->n_pictures > 0 && !a->sent_picture;
 	for (;;) {
 		a->batch = a->sent_picture ? 0
@@ -160,7 +161,7 @@ void agent_suspect(struct agent *a, const struct suspicion *s)
 	agent_plan_report(a);
 }
 
-void agent_tell_trace(struct agent *a, struct trace *take)
+void agent_send_trace(struct agent *a, struct trace *take)
 {
 	if (a->state != AGENT_OPEN || a->n_traces == TRACES_MAX) {
 		trace_clear(take);
@@ -208,7 +209,7 @@ static void on_invalid(struct agent *a, const char *detail)
 	a->not_before_ms = clock_now_ms() + FLUSH_MS;
 }
 
-/* New votes have to wait for the answer to the report before. So if that takes long, there are
+/* New votes have to wait for the response to the previous report. So if that takes long, there are
  * fewer old results in the next one. */
 static void adapt_history(struct agent *a, int64_t took_ms)
 {
@@ -221,7 +222,7 @@ static void adapt_history(struct agent *a, int64_t took_ms)
 		a->history_max = HISTORY_MAX;
 }
 
-static void on_taken(struct agent *a, bool stored)
+static void on_report_accepted(struct agent *a, bool stored)
 {
 	if (stored) {
 		backlog_flight_stored(&a->backlog);
@@ -239,7 +240,7 @@ static void on_taken(struct agent *a, bool stored)
 		a->batch_max = RESULTS_PER_REPORT_MAX;
 }
 
-/* The coordinator has taken nothing, because the probe sends too much. */
+/* The coordinator has accepted nothing, because the probe sends too much. */
 static void on_busy(struct agent *a, const char *detail)
 {
 	int skipped = log_ratelimit("agent.busy", 60000);
@@ -269,7 +270,7 @@ void agent_on_receipt(struct agent *a, const struct receipt *receipt)
 	case RECEIPT_STORED:
 	case RECEIPT_SEEN:
 		a->pins_kept = a->pins_kept && !a->pins_said;
-		on_taken(a, receipt->status == RECEIPT_STORED);
+		on_report_accepted(a, receipt->status == RECEIPT_STORED);
 		break;
 	}
 	agent_plan_report(a);

@@ -79,7 +79,7 @@ int64_t backlog_spool_at_ms(const struct backlog *b);
 /* Writes some of the results to the spool, the oldest first. The time for this is limited, so the
  * caller has to come again. */
 void backlog_spool(struct backlog *b, int64_t now_ms);
-/* Writes all results to the spool, when the program ends. */
+/* Writes all results to the spool, when the program exits. */
 void backlog_spool_all(struct backlog *b, int64_t now_ms);
 /* The number of waiting results in memory and on disk, without those in flight. */
 int64_t backlog_count(const struct backlog *b);

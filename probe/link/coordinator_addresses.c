@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * There is one query for each name and address family. A common query would leave out a family that
- * answers slowly, and then an address of the coordinator could be checked. A query that is still
+ * There is one query for each name and address family. A common query would leave out a family that resolves slowly, and then an address of the coordinator could be checked. A query that is still
  * running at the next look-up is left alone.
  */
 #include "probe/link/coordinator_addresses.h"
@@ -35,7 +34,7 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *a
 		l->w->found(l->w->arg, (const struct sockaddr *)&addresses->item[i]);
 }
 
-static void look(void *arg)
+static void start_lookups(void *arg)
 {
 	struct coordinator_addresses *w = arg;
 	for (size_t i = 0; i < w->n; i++) {
@@ -65,7 +64,7 @@ struct coordinator_addresses *coordinator_addresses_new(struct loop *loop,
 		l[1].family = FAMILY_IPV4;
 		w->n += 2;
 	}
-	timer_init(&w->again, loop, look, w);
+	timer_init(&w->again, loop, start_lookups, w);
 	timer_set(&w->again, 0);
 	return w;
 }

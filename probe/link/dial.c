@@ -35,7 +35,7 @@ struct dial {
 	struct curl_slist *scratch;
 	dial_done_fn done;
 	void *arg;
-	bool spoken_to; /* the server has chosen quorate's protocol */
+	bool has_link_alpn; /* the server has chosen quorate's protocol */
 	CURLcode code;
 	struct tls_owner owner;
 	struct dial_facts seen; /* facts from the handshake and about the proxy */
@@ -84,7 +84,7 @@ static void set_trust(CURL *easy, const struct door_address *c)
 	struct buf pins;
 	write_pins(&pins, c);
 	long verify = c->pin.n && !c->ca ? 0 : 1;
-	if (!verify) { /* the link replaces the callback, and asks by its protocol */
+	if (!verify) { /* the link replaces this callback, since it offers its own protocol by ALPN */
 		curl_easy_setopt(easy, CURLOPT_SSL_ENABLE_ALPN, 0L);
 		curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, ask_for_pinned);
 		curl_easy_setopt(easy, CURLOPT_SSL_CTX_DATA, c);
@@ -175,7 +175,7 @@ static void write_name(const X509_NAME *name, char *out, size_t size)
 
 /* Collects facts about the certificates. Whether they are accepted is decided by libcurl. Called
  * for each certificate, last for the server's own. */
-static int on_certificate(int believed, X509_STORE_CTX *store)
+static int on_certificate(int preverified, X509_STORE_CTX *store)
 {
 	SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
 	struct dial *d = tls_owner_data(ssl);
@@ -183,14 +183,14 @@ static int on_certificate(int believed, X509_STORE_CTX *store)
 		return 0;
 	struct dial_facts *seen = &d->seen;
 	X509 *certificate = X509_STORE_CTX_get0_cert(store);
-	if (!believed && !seen->verify)
+	if (!preverified && !seen->verify)
 		seen->verify = X509_STORE_CTX_get_error(store);
 	if (!certificate || seen->pin[0])
-		return believed;
+		return preverified;
 	write_name(X509_get_subject_name(certificate), seen->subject, sizeof seen->subject);
 	write_name(X509_get_issuer_name(certificate), seen->issuer, sizeof seen->issuer);
 	pin_of_key(X509_get0_pubkey(certificate), seen->pin);
-	return believed;
+	return preverified;
 }
 
 static void on_handshake(const SSL *ssl, int where, int result UNUSED)
@@ -206,7 +206,7 @@ static void on_handshake(const SSL *ssl, int where, int result UNUSED)
 		return;
 	SSL_get0_alpn_selected(ssl, &chosen, &n);
 	d->seen.tls = true;
-	d->spoken_to = n == strlen(PREFACE_ALPN) && memcmp(chosen, PREFACE_ALPN, n) == 0;
+	d->has_link_alpn = n == strlen(PREFACE_ALPN) && memcmp(chosen, PREFACE_ALPN, n) == 0;
 }
 
 static CURLcode on_ssl_ctx(CURL *easy UNUSED, void *ssl_ctx, void *arg)
@@ -238,7 +238,7 @@ static void on_done(void *arg, CURL *easy UNUSED, CURLcode code)
 		d->done(d->arg, utf8_trim(why));
 	} else if (code != CURLE_OK)
 		d->done(d->arg, dial_error(code, d->error));
-	else if (!d->spoken_to)
+	else if (!d->has_link_alpn)
 		d->done(d->arg, "the server does not support " PREFACE_ALPN);
 	else if (dial_fd(d) == -1)
 		d->done(d->arg, "the connection closed at once");
@@ -306,7 +306,7 @@ void dial_facts(const struct dial *d, struct dial_facts *out)
 	char *address = NULL;
 	*out = d->seen;
 	out->code = d->code;
-	out->alpn = d->spoken_to;
+	out->alpn = d->has_link_alpn;
 	curl_easy_getinfo(d->easy, CURLINFO_NAMELOOKUP_TIME_T, &lookup_us);
 	curl_easy_getinfo(d->easy, CURLINFO_OS_ERRNO, &out->os_errno);
 	curl_easy_getinfo(d->easy, CURLINFO_PRIMARY_IP, &address);

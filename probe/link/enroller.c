@@ -28,7 +28,7 @@ struct enroller {
 	struct timer timer;
 	size_t address; /* to be tried next, modulo their number */
 	int failures;   /* since the last success */
-	bool enrolled;  /* at least once, and not refused since */
+	bool enrolled;  /* at least once, and not rejected since */
 
 	/* The request in flight. */
 	CURL *easy;
@@ -45,7 +45,7 @@ static const char *address(const struct enroller *en)
 	return all->item[en->address % all->n];
 }
 
-/* Takes BODY. */
+/* Takes ownership of BODY. */
 static void request_begin(struct enroller *en, const char *path, json_t *body, int64_t timeout_ms)
 {
 	en->easy = curl_easy_init();

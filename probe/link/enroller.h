@@ -12,7 +12,7 @@
 struct enroller;
 struct enroller_hooks {
 	bool (*is_heard)(void *arg);
-	/* The key was accepted; or it was refused for good, which is logged, and no more attempts follow. */
+	/* The key was accepted; or it was rejected permanently, which is logged, and no more attempts follow. */
 	void (*decided)(void *arg, bool accepted);
 	void *arg;
 };

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* `line` holds the token only while the preface is being sent. Afterwards it receives the
- * answer. */
+/* `line` holds the token only while the preface is being sent. Afterwards it receives the response. */
 #include "probe/link/preface_exchange.h"
 
 #include "proto/base/mem.h"
@@ -13,19 +12,20 @@ struct preface_exchange {
 	struct loop_fd watch;
 	introduced_fn done;
 	void *arg;
-	char line[PREFACE_MAX_BYTES + 1]; /* the preface, then the answer */
+	char line[PREFACE_MAX_BYTES + 1]; /* the preface, then the response */
 	size_t line_bytes, sent_bytes;
 };
 
-static void say(struct preface_exchange *i, const struct preface_answer *answer, const char *error)
+static void complete_exchange(
+	struct preface_exchange *i, const struct preface_answer *answer, const char *error)
 {
 	loop_fd_set(&i->watch, 0);
 	i->done(i->arg, answer, error);
 }
 
-/* Reads the answer: one line with nothing after it, because the coordinator only speaks when it is
- * asked. */
-static void on_answer(struct preface_exchange *i)
+/* Reads the response: one line with nothing after it, because the coordinator sends nothing
+ * unrequested. */
+static void read_preface_response(struct preface_exchange *i)
 {
 	struct preface_answer answer = {0};
 	struct problems problems = {0};
@@ -34,9 +34,9 @@ static void on_answer(struct preface_exchange *i)
 		return;
 	if (!newline || newline + 1 != i->line + i->line_bytes ||
 		preface_answer_decode(i->line, i->line_bytes, &answer, &problems))
-		say(i, NULL, "the server's response is not that of a coordinator");
+		complete_exchange(i, NULL, "the server's response is not that of a coordinator");
 	else
-		say(i, &answer, NULL);
+		complete_exchange(i, &answer, NULL);
 	preface_answer_clear(&answer);
 }
 
@@ -62,7 +62,7 @@ static void on_ready(void *arg, int fd UNUSED, int what UNUSED)
 	if (i->sent_bytes < i->line_bytes && (i->watch.what & WATCH_WRITE)) {
 		int sent = send_line(i);
 		if (sent == -1)
-			say(i, NULL, "the connection broke during the preface");
+			complete_exchange(i, NULL, "the connection broke during the preface");
 		if (sent != 1)
 			return;
 		loop_fd_set(&i->watch, WATCH_READ);
@@ -74,9 +74,9 @@ static void on_ready(void *arg, int fd UNUSED, int what UNUSED)
 			i->line_bytes += (size_t)n;
 	}
 	if (n == -1 && !memchr(i->line, '\n', i->line_bytes))
-		say(i, NULL, "the server closed the connection at the preface");
+		complete_exchange(i, NULL, "the server closed the connection at the preface");
 	else
-		on_answer(i);
+		read_preface_response(i);
 }
 
 struct preface_exchange *preface_exchange_start(struct loop *loop, struct dial *dial,

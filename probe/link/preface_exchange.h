@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: MIT
-/* The first exchange on a connection to the coordinator: the probe sends its preface, and the door
- * answers. Used by the link and by `doctor`. The caller has to set a deadline. */
+/* The first exchange on a connection to the coordinator: the probe sends its preface, and the door responds. Used by the link and by `doctor`. The caller has to set a deadline. */
 #ifndef QUORATE_PROBE_PREFACE_EXCHANGE_H
 #define QUORATE_PROBE_PREFACE_EXCHANGE_H
 
 #include "probe/link/dial.h"
 #include "proto/link/preface.h"
 
-#define PREFACE_MS 10000 /* limit for the answer */
+#define PREFACE_MS 10000 /* limit for the response */
 
 struct preface_exchange;
 
-/* ERROR NULL: the door has answered with ANSWER, which is borrowed. Otherwise ERROR is a static
- * sentence that says why there is no answer. */
+/* ERROR NULL: the door has responded with ANSWER, which is borrowed. Otherwise ERROR is a static
+ * sentence that says why there is no response. */
 typedef void (*introduced_fn)(void *arg, const struct preface_answer *answer, const char *error);
 
 /* PROBE and TOKEN are copied. DIAL is an open connection, borrowed. DONE is called exactly once,

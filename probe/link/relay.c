@@ -127,7 +127,7 @@ static void watch_again(struct relay *r)
 						  (half_waiting(&r->down) ? WATCH_WRITE : 0));
 }
 
-static void quiet(struct relay *r)
+static void stop_watching(struct relay *r)
 {
 	timer_stop(&r->more);
 	loop_fd_set(&r->on_dial, 0);
@@ -145,7 +145,7 @@ static void move(struct relay *r)
 	for (int turn = 0; turn < TURNS_MAX && up + down > 0; turn++) {
 		if ((down = step_down(r, &why)) == -1 ||
 			(is_spliced(r) && (up = step_up(r, &why)) == -1)) {
-			quiet(r);
+			stop_watching(r);
 			r->hooks.ended(r->hooks.arg, why);
 			return;
 		}

@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#define ANSWER_MS 3000 /* of one address */
+#define RESPONSE_MS 3000 /* the timeout for one address */
 
 struct scout {
 	struct loop *loop;
@@ -16,31 +16,31 @@ struct scout {
 	const char *probe, *token;
 	void (*found)(void *arg, size_t address);
 	void *arg;
-	struct timer timer; /* the end of ANSWER_MS */
-	struct dial *dial;  /* NULL: it asks nobody */
-	struct preface_exchange *question;
+	struct timer timer; /* expires after RESPONSE_MS */
+	struct dial *dial;  /* NULL: no query is running */
+	struct preface_exchange *exchange;
 	size_t present, address;
 };
 
-static void hang_up(struct scout *s)
+static void close_query(struct scout *s)
 {
 	timer_stop(&s->timer);
-	preface_exchange_free(s->question);
+	preface_exchange_free(s->exchange);
 	dial_free(s->dial);
-	s->question = NULL;
+	s->exchange = NULL;
 	s->dial = NULL;
 }
 
-static void ask_next(void *scout);
+static void query_next_address(void *scout);
 
-static void on_answer(void *arg, const struct preface_answer *answer, const char *error)
+static void on_scout_response(void *arg, const struct preface_answer *answer, const char *error)
 {
 	struct scout *s = arg;
 	bool works = !error && answer->accepted;
 
-	hang_up(s);
+	close_query(s);
 	if (!works) {
-		ask_next(s);
+		query_next_address(s);
 		return;
 	}
 	s->address %= s->config->coordinator->addresses.n; /* the list may have changed */
@@ -54,31 +54,31 @@ static void on_dialled(void *arg, const char *error)
 	struct scout *s = arg;
 
 	if (error)
-		ask_next(s);
+		query_next_address(s);
 	else
-		s->question = preface_exchange_start(
-			s->loop, s->dial, PREFACE_DOCTOR, s->probe, s->token, on_answer, s);
+		s->exchange = preface_exchange_start(
+			s->loop, s->dial, PREFACE_DOCTOR, s->probe, s->token, on_scout_response, s);
 }
 
-static void ask_next(void *scout)
+static void query_next_address(void *scout)
 {
 	struct scout *s = scout;
 	const struct strings *addresses = &s->config->coordinator->addresses;
 
-	hang_up(s);
+	close_query(s);
 	s->address = (s->address + 1) % addresses->n;
 	if (s->address == s->present % addresses->n)
 		return;
 	s->dial = dial_start(s->cl, s->config, addresses->item[s->address], on_dialled, s);
-	timer_set(&s->timer, ANSWER_MS);
+	timer_set(&s->timer, RESPONSE_MS);
 }
 
-void scout_ask(struct scout *s, size_t present)
+void scout_search(struct scout *s, size_t present)
 {
 	if (s->dial)
 		return;
 	s->present = s->address = present % s->config->coordinator->addresses.n;
-	ask_next(s);
+	query_next_address(s);
 }
 
 struct scout *scout_new(struct loop *loop, struct curl_loop *cl, const struct dial_config *config,
@@ -93,7 +93,7 @@ struct scout *scout_new(struct loop *loop, struct curl_loop *cl, const struct di
 		.token = token,
 		.found = found,
 		.arg = arg};
-	timer_init(&s->timer, loop, ask_next, s);
+	timer_init(&s->timer, loop, query_next_address, s);
 	return s;
 }
 
@@ -101,7 +101,7 @@ void scout_free(struct scout *s)
 {
 	if (!s)
 		return;
-	hang_up(s);
+	close_query(s);
 	timer_clear(&s->timer);
 	free(s);
 }

@@ -35,17 +35,17 @@
 
 static void PRINTF_LIKE(2, 3) fail(struct spool *s, const char *format, ...)
 {
-	bool told = s->error[0];
+	bool was_logged = s->error[0];
 	va_list args;
 	va_start(args, format);
 	vsnprintf(s->error, sizeof s->error, format, args);
 	va_end(args);
-	if (!told)
+	if (!was_logged)
 		log_warning("spool.failed error=%s note=\"results are kept in memory only\"",
 			log_quote(s->error));
 }
 
-static void works(struct spool *s)
+static void clear_spool_error(struct spool *s)
 {
 	if (s->error[0])
 		log_info("spool.works note=\"results are kept on disk again\"");
@@ -147,8 +147,8 @@ static void scan(struct spool *s, DIR *dir)
 			"spool.left results=%" PRId64 " bytes=%" PRId64, s->waiting, s->size_bytes);
 }
 
-/* Opens and locks the folder. Returns 0, or -1 after saying why. The lock ends with the process. */
-static int open_folder(struct spool *s)
+/* Opens and locks the directory. Returns 0, or -1 after logging why. The lock ends with the process. */
+static int open_directory(struct spool *s)
 {
 	struct stat st;
 	DIR *dir = NULL;
@@ -178,7 +178,7 @@ static int open_folder(struct spool *s)
 			close(fd);
 		return -1;
 	}
-	s->folder = fd;
+	s->dir_fd = fd;
 	scan(s, dir);
 	closedir(dir);
 	return 0;
@@ -189,11 +189,11 @@ struct spool *spool_open(const char *state_dir, const char *probe, int64_t max_b
 	if (max_bytes == 0)
 		return NULL;
 	struct spool *s = mem_alloc(sizeof *s);
-	*s = (struct spool){.max_bytes = max_bytes, .folder = -1, .fd = -1};
+	*s = (struct spool){.max_bytes = max_bytes, .dir_fd = -1, .fd = -1};
 	s->state_dir = mem_strdup(state_dir);
 	s->probe = mem_strdup(probe);
 	/* If this fails, it is tried again when there is something to write. */
-	(void)open_folder(s);
+	(void)open_directory(s);
 	return s;
 }
 
@@ -205,8 +205,8 @@ void spool_close(struct spool *s)
 	DL_FOREACH_SAFE (s->segments, g, next)
 		segment_free(g);
 	spool_close_fd(s);
-	if (s->folder != -1)
-		close(s->folder);
+	if (s->dir_fd != -1)
+		close(s->dir_fd);
 	free(s->state_dir);
 	free(s->probe);
 	free(s);
@@ -220,7 +220,7 @@ void spool_set_max(struct spool *s, int64_t max_bytes)
 	spool_keep_bound(s, 0);
 }
 
-/* ---- in */
+/* ---- writing */
 
 static int64_t segment_limit(const struct spool *s)
 {
@@ -281,14 +281,14 @@ static int append(
 	if (is_new)
 		segment_link(s, g);
 	note_written(s, g, data, size_bytes, header_bytes - skip, out);
-	works(s);
+	clear_spool_error(s);
 	return 0;
 }
 
 int spool_append(struct spool *s, const struct spool_text *text, size_t n, struct spool_place *out)
 {
 	char header[SPOOL_HEADER_MAX];
-	if (!s || n == 0 || (s->folder == -1 && open_folder(s)))
+	if (!s || n == 0 || (s->dir_fd == -1 && open_directory(s)))
 		return -1;
 	struct buf bytes;
 	size_t header_bytes = spool_header(header, s->probe);
@@ -308,19 +308,19 @@ int spool_append(struct spool *s, const struct spool_text *text, size_t n, struc
 int spool_try(struct spool *s)
 {
 	char header[SPOOL_HEADER_MAX];
-	if (!s || (s->folder == -1 && open_folder(s)))
+	if (!s || (s->dir_fd == -1 && open_directory(s)))
 		return -1;
 	struct segment *g = segment_new(s->last_number + 1);
 	int result = write_records(s, g, header, spool_header(header, s->probe));
 	if (result == 0) {
 		spool_remove_file(s, g->number);
-		works(s);
+		clear_spool_error(s);
 	}
 	segment_free(g);
 	return result;
 }
 
-/* ---- out */
+/* ---- reading */
 
 /* Reads the text of a record. NULL: it cannot be read any more. */
 static char *read_record(
@@ -401,7 +401,7 @@ void spool_done(struct spool *s, const struct spool_place *place)
 	segment_set_state(s, g, place->index, (enum spool_state)r->state, STATE_DONE);
 }
 
-/* ---- for people */
+/* ---- statistics */
 
 int64_t spool_waiting(const struct spool *s)
 {

@@ -36,7 +36,7 @@ struct segment {
 struct spool {
 	char *state_dir, *probe;
 	int64_t max_bytes, size_bytes;
-	int folder; /* -1: the folder cannot be used */
+	int dir_fd; /* -1: the directory cannot be used */
 	int fd;     /* the segment that was used last; -1: none */
 	uint64_t fd_of, last_number;
 	struct segment *segments;

@@ -8,7 +8,7 @@
  *   text    a result as in the protocol
  *
  * Pure: converts bytes to records and back. The data may be damaged, so it is read as carefully as
- * data from outside.
+ * untrusted input.
  */
 #ifndef QUORATE_PROBE_SPOOL_RECORD_H
 #define QUORATE_PROBE_SPOOL_RECORD_H
@@ -40,7 +40,7 @@ struct spool_record {
 	bool damaged; /* the checksum is wrong, so the text must not be used */
 };
 
-/* Reads the record at *AT, and moves *AT behind it. Returns false at the end, and where there is no
+/* Reads the record at *AT, and advances *AT past it. Returns false at the end, and where there is no
  * valid record: then everything from *AT on is to be cut off. */
 bool spool_record_next(const char *data, size_t size_bytes, size_t *at, struct spool_record *out);
 

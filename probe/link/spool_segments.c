@@ -46,7 +46,7 @@ int spool_fd(struct spool *s, uint64_t number, int flags)
 		return s->fd;
 	spool_close_fd(s);
 	name_of(number, name);
-	s->fd = openat(s->folder, name, O_RDWR | O_NOFOLLOW | O_CLOEXEC | flags, 0600);
+	s->fd = openat(s->dir_fd, name, O_RDWR | O_NOFOLLOW | O_CLOEXEC | flags, 0600);
 	s->fd_of = s->fd == -1 ? 0 : number;
 	return s->fd;
 }
@@ -57,7 +57,7 @@ void spool_remove_file(struct spool *s, uint64_t number)
 	if (s->fd_of == number)
 		spool_close_fd(s);
 	name_of(number, name);
-	(void)unlinkat(s->folder, name, 0);
+	(void)unlinkat(s->dir_fd, name, 0);
 }
 
 bool spool_write_all(int fd, const char *data, size_t size_bytes, int64_t at)

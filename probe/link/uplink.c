@@ -26,18 +26,18 @@
 #define GUARD_MS    (DIAL_MS + 1000) /* libcurl itself ends the attempt after DIAL_MS */
 #define ACCEPTED_MS 10000            /* nanomsg tries every 100 ms */
 #define SETTLED_MS  2000             /* a connection that lasted so long was a good one */
-/* An earlier request to cut may concern the connection before this one. */
+/* A request to cut a younger connection may concern the previous one, and is ignored. */
 #define CUT_AFTER_MS  5000
 #define REFUSED_ROUND 3 /* index in the table of pauses: 1 s, then longer */
 /* Without a connection, pauses are 4 s at most. TCP sends nothing in the last 8 s of an attempt, so a probe is back within 15 s. */
 #define FAILED_ROUND 5
 /* 16 s at most. A new host has another key until its backup is restored, and reports a probe as lost 30 s later. */
 #define DISTRUSTED_ROUND 7
-/* While a coordinator stands by, pauses are 1 s at most; when nobody has taken over for a while, 4 s. */
+/* While a coordinator is a standby, pauses are 1 s at most; 4 s if none has taken over for a while. */
 #define STANDBY_ROUND      3
 #define STANDBY_LATE_ROUND 5
 #define STANDBY_ROUNDS     30
-/* With several addresses, one that does not answer must not hold up the others for long. */
+/* With several addresses, one that does not respond must not delay the others for long. */
 #define GUARD_SHORT_MS 6000
 
 enum uplink_state { IDLE, DIALLING, PREFACE, ACCEPTED, SPLICED, BACK_OFF };
@@ -56,13 +56,13 @@ struct uplink {
 	struct relay *relay;
 	struct preface_exchange *introduction; /* valid in PREFACE */
 	int64_t spliced_at_ms;
-	char *told[UPLINK_ADDRESSES_MAX]; /* the last failure that was logged, for each address */
+	char *logged[UPLINK_ADDRESSES_MAX]; /* the last failure that was logged, for each address */
 };
 
 static void dial_now(struct uplink *u);
 
-/* A coordinator that has stood by answers nobody for the moment in which it takes over. */
-static void shorten(struct uplink_turn *t)
+/* Keeps the pauses short after a standby was seen, which does not respond while it takes over. */
+static void limit_standby_pause(struct uplink_turn *t)
 {
 	int most = ++t->standbys > STANDBY_ROUNDS ? STANDBY_LATE_ROUND : STANDBY_ROUND;
 
@@ -94,7 +94,7 @@ int64_t uplink_next_ms(struct uplink_turn *t, size_t n, enum uplink_end end, uin
 	if (end == UPLINK_DISTRUSTED && t->rounds > DISTRUSTED_ROUND)
 		t->rounds = DISTRUSTED_ROUND;
 	if (t->standby || t->standbys > 0)
-		shorten(t);
+		limit_standby_pause(t);
 	return agent_backoff_ms(
 		end == UPLINK_FAILED && t->rounds > FAILED_ROUND ? FAILED_ROUND : t->rounds,
 		random);
@@ -121,7 +121,7 @@ static void change(struct uplink *u, enum uplink_state state, const char *why)
 }
 
 /* Whether two messages are the same except for their numbers, which are milliseconds and ports. */
-static bool same_words(const char *a, const char *b)
+static bool same_except_numbers(const char *a, const char *b)
 {
 	for (;; a++, b++) {
 		a += strspn(a, "0123456789");
@@ -134,12 +134,12 @@ static bool same_words(const char *a, const char *b)
 }
 
 /* Logs a failure of an address once, until it changes or a connection has worked. */
-static void tell(struct uplink *u, enum uplink_end end, const char *why)
+static void log_uplink_failure(struct uplink *u, enum uplink_end end, const char *why)
 {
-	char **told = &u->told[u->turn.address];
-	if (*told && same_words(*told, why))
+	char **logged = &u->logged[u->turn.address];
+	if (*logged && same_except_numbers(*logged, why))
 		return;
-	mem_set(told, why);
+	mem_set(logged, why);
 	const char *stream = u->config.stream == LINK_REPORT ? "report" : "orders";
 	if (end == UPLINK_STANDBY)
 		log_info("uplink.standby stream=%s address=%s", stream, log_quote(address(u)));
@@ -151,7 +151,7 @@ static void tell(struct uplink *u, enum uplink_end end, const char *why)
 			log_quote(address(u)), log_quote(why));
 }
 
-static void hang_up(struct uplink *u)
+static void close_connection(struct uplink *u)
 {
 	timer_stop(&u->timer);
 	preface_exchange_free(u->introduction);
@@ -168,9 +168,9 @@ static void give_up(struct uplink *u, enum uplink_end end, const char *why)
 	bool spliced = u->state == SPLICED;
 	bool settled = spliced && clock_now_ms() - u->spliced_at_ms >= SETTLED_MS;
 	if (!spliced)
-		tell(u, end, why);
+		log_uplink_failure(u, end, why);
 	change(u, BACK_OFF, why);
-	hang_up(u);
+	close_connection(u);
 	int64_t ms = uplink_next_ms(&u->turn, u->config.dial->coordinator->addresses.n,
 		settled ? UPLINK_LOST : end, rand_below(UINT32_MAX));
 	timer_set(&u->timer, ms);
@@ -206,7 +206,7 @@ static void on_spliced(void *arg)
 	timer_stop(&u->timer);
 	u->spliced_at_ms = clock_now_ms();
 	for (size_t i = 0; i < UPLINK_ADDRESSES_MAX; i++)
-		mem_set(&u->told[i], NULL);
+		mem_set(&u->logged[i], NULL);
 	change(u, SPLICED, "accepted");
 }
 
@@ -240,7 +240,7 @@ static void refused(struct uplink *u, const struct preface_answer *answer)
 	free(why);
 }
 
-static void on_introduced(void *arg, const struct preface_answer *answer, const char *error)
+static void on_preface_response(void *arg, const struct preface_answer *answer, const char *error)
 {
 	struct uplink *u = arg;
 	if (error)
@@ -251,7 +251,7 @@ static void on_introduced(void *arg, const struct preface_answer *answer, const 
 		refused(u, answer);
 }
 
-static void tell_address(const struct uplink *u)
+static void report_connected_address(const struct uplink *u)
 {
 	struct dial_facts facts;
 	struct sockaddr_storage address;
@@ -268,14 +268,14 @@ static void on_dialled(void *arg, const char *error)
 		give_up(u, dial_distrusts(u->dial) ? UPLINK_DISTRUSTED : UPLINK_FAILED, error);
 		return;
 	}
-	tell_address(u);
+	report_connected_address(u);
 	if (u->config.stream == LINK_REPORT)
 		thin_stream_set(dial_fd(u->dial));
 	change(u, PREFACE, "connected");
 	timer_set(&u->timer, PREFACE_MS);
 	u->introduction =
 		preface_exchange_start(u->loop, u->dial, (enum preface_stream)u->config.stream,
-			u->config.probe, u->config.token, on_introduced, u);
+			u->config.probe, u->config.token, on_preface_response, u);
 }
 
 static void dial_now(struct uplink *u)
@@ -305,10 +305,10 @@ void uplink_free(struct uplink *u)
 {
 	if (!u)
 		return;
-	hang_up(u);
+	close_connection(u);
 	timer_clear(&u->timer);
 	for (size_t i = 0; i < UPLINK_ADDRESSES_MAX; i++)
-		free(u->told[i]);
+		free(u->logged[i]);
 	free(u->dialled);
 	free(u);
 }
@@ -346,7 +346,7 @@ void uplink_move(struct uplink *u, size_t address)
 	if (u->state == SPLICED && u->turn.address == address)
 		return;
 	change(u, BACK_OFF, "the coordinator is at another address");
-	hang_up(u);
+	close_connection(u);
 	u->turn = (struct uplink_turn){.address = address};
 	timer_set(&u->timer, 0);
 }

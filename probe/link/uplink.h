@@ -35,12 +35,12 @@ void uplink_cut(struct uplink *u);
 
 /* State of the attempts to connect. */
 struct uplink_turn {
-	size_t address;  /* index of the address to dial */
-	size_t tried;    /* addresses tried in this round */
-	int rounds;      /* rounds without success since the last good connection */
-	bool standby;    /* a coordinator of this round is a standby */
-	int standbys;    /* rounds with one, since the last good connection */
-	bool second_try; /* the address is dialled again, to be shown its other certificate */
+	size_t address; /* index of the address to dial */
+	size_t tried;   /* addresses tried in this round */
+	int rounds;     /* rounds without success since the last good connection */
+	bool standby;   /* a coordinator of this round is a standby */
+	int standbys;   /* rounds with one, since the last good connection */
+	bool second_try; /* the address is dialled again, so that the door presents its other certificate */
 };
 
 enum uplink_end {
@@ -62,8 +62,7 @@ const char *uplink_working_address(const struct uplink *u);
 void uplink_relist(struct uplink *u);
 
 /* Milliseconds until the next attempt. A round tries each of the N addresses without a pause. The
- * pauses between rounds are those of agent_backoff_ms(), and stay short while a coordinator stands
- * by or cannot be reached. An address whose certificate was turned down is tried twice in a round. RANDOM is any number. */
+ * pauses between rounds are those of agent_backoff_ms(), and stay short while a coordinator is a standby or cannot be reached. An address whose certificate was rejected is tried twice in a round. RANDOM is any number. */
 int64_t uplink_next_ms(struct uplink_turn *t, size_t n, enum uplink_end end, uint64_t random);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The folder for the sockets is created at each start by mkdtemp(), which gives it mode 0700. It is
+ * The directory for the sockets is created at each start by mkdtemp(), which gives it mode 0700. It is
  * in RUNTIME_DIRECTORY (systemd), XDG_RUNTIME_DIR, /tmp, or /dev/shm, which is writable even in a
  * container with a read-only root. Its name is short, because nanomsg aborts the process when a path is too long.
  */
@@ -17,7 +17,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#define FOLDER_MAX 80 /* an ipc:// path may have 100 bytes */
+#define SOCKET_DIR_MAX 80 /* an ipc:// path may have 100 bytes */
 
 static const char *const socket_names[LINK_STREAM_COUNT] = {"report", "orders"};
 
@@ -25,28 +25,28 @@ struct uplinks {
 	struct curl_loop *cl;
 	struct dial_config dial;
 	char *password; /* the password of the proxy */
-	char folder[FOLDER_MAX];
-	char address[LINK_STREAM_COUNT][FOLDER_MAX + 20]; /* ipc://PATH */
+	char directory[SOCKET_DIR_MAX];
+	char address[LINK_STREAM_COUNT][SOCKET_DIR_MAX + 20]; /* ipc://PATH */
 	struct uplink *uplink[LINK_STREAM_COUNT];
 	struct scout *scout;
 };
 
-static int make_folder(struct uplinks *u)
+static int make_socket_dir(struct uplinks *u)
 {
 	const char *const bases[] = {
 		getenv("RUNTIME_DIRECTORY"), getenv("XDG_RUNTIME_DIR"), "/tmp", "/dev/shm"};
 	for (size_t i = 0; i < ARRAY_LEN(bases); i++) {
 		if (!bases[i] || bases[i][0] != '/')
 			continue;
-		int n = snprintf(u->folder, FOLDER_MAX, "%s/quorate-probe-XXXXXX", bases[i]);
-		if (n < FOLDER_MAX && mkdtemp(u->folder))
+		int n = snprintf(u->directory, SOCKET_DIR_MAX, "%s/quorate-probe-XXXXXX", bases[i]);
+		if (n < SOCKET_DIR_MAX && mkdtemp(u->directory))
 			return 0;
 	}
 	log_errno(
 		"uplinks.folder path=%s detail=\"the probe needs a writable directory for its sockets: set one in "
 		"RUNTIME_DIRECTORY, or mount a tmpfs at /tmp\"",
-		log_quote(u->folder));
-	u->folder[0] = 0;
+		log_quote(u->directory));
+	u->directory[0] = 0;
 	return -1;
 }
 
@@ -71,14 +71,14 @@ int uplinks_open(struct uplinks **out, struct loop *loop, const struct door_addr
 	const char *probe, const char *token, uplinks_connected_fn connected, void *arg)
 {
 	struct uplinks *u = mem_alloc(sizeof *u);
-	if (read_password(u, conf->proxy_password_file) || make_folder(u)) {
+	if (read_password(u, conf->proxy_password_file) || make_socket_dir(u)) {
 		uplinks_close(u);
 		return -1;
 	}
 	u->cl = curl_loop_new(loop);
 	u->dial = (struct dial_config){.coordinator = conf, .proxy_password = u->password};
 	for (int i = 0; i < LINK_STREAM_COUNT; i++) {
-		snprintf(u->address[i], sizeof u->address[i], "ipc://%s/%s", u->folder,
+		snprintf(u->address[i], sizeof u->address[i], "ipc://%s/%s", u->directory,
 			socket_names[i]);
 		struct uplink_config config = {.dial = &u->dial,
 			.stream = (enum link_stream)i,
@@ -102,11 +102,11 @@ void uplinks_close(struct uplinks *u)
 	for (int i = 0; i < LINK_STREAM_COUNT; i++)
 		uplink_free(u->uplink[i]);
 	curl_loop_free(u->cl);
-	if (u->folder[0] && rmdir(u->folder) == -1)
+	if (u->directory[0] && rmdir(u->directory) == -1)
 		log_errno(
 			"uplinks.folder path=%s detail=\"the probe needs a writable directory for its sockets: set one in "
 			"RUNTIME_DIRECTORY, or mount a tmpfs at /tmp\"",
-			log_quote(u->folder));
+			log_quote(u->directory));
 	mem_free_secret(u->password);
 	free(u);
 }
@@ -132,7 +132,7 @@ void uplinks_relist(struct uplinks *u)
 		uplink_relist(u->uplink[i]);
 }
 
-void uplinks_look_around(struct uplinks *u)
+void uplinks_find_active(struct uplinks *u)
 {
-	scout_ask(u->scout, uplink_address(u->uplink[LINK_REPORT]));
+	scout_search(u->scout, uplink_address(u->uplink[LINK_REPORT]));
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The uplinks of both streams, and what they share: libcurl, the password of the proxy, and a
- * private folder for the unix sockets of the relays. */
+ * private directory for the unix sockets of the relays. */
 #ifndef QUORATE_PROBE_UPLINKS_H
 #define QUORATE_PROBE_UPLINKS_H
 
@@ -23,10 +23,10 @@ MUST_CHECK int uplinks_open(struct uplinks **out, struct loop *loop,
 void uplinks_close(struct uplinks *u); /* accepts NULL */
 /* The address "ipc:///…" of the stream for the agent. */
 const char *uplinks_address(const struct uplinks *u, enum link_stream stream);
-/* There is no answer on STREAM; see uplink_cut(). */
+/* There is no response on STREAM; see uplink_cut(). */
 void uplinks_cut(struct uplinks *u, enum link_stream stream);
-/* An answer is late: asks whether another coordinator works now, and goes to that one. */
-void uplinks_look_around(struct uplinks *u);
+/* For a late response: checks whether another coordinator is active now, and moves to that one. */
+void uplinks_find_active(struct uplinks *u);
 /* The address of the door that the reports go to, borrowed; NULL: there is no connection. */
 const char *uplinks_working_address(const struct uplinks *u);
 /* To be called after the addresses in CONF may have changed. */

@@ -49,7 +49,7 @@ static unsigned read_u16(const unsigned char *at)
 	return (unsigned)at[0] << 8 | at[1];
 }
 
-/* Takes the record at AT. Returns its end, or NULL if it is malformed. */
+/* Adds the record at AT. Returns its end, or NULL if it is malformed. */
 static const unsigned char *add_record(struct address_records *r, const unsigned char *message,
 	const unsigned char *end, const unsigned char *at)
 {

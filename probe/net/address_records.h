@@ -24,12 +24,12 @@ struct address_records {
 };
 
 void address_records_init(struct address_records *r, const char *host, int family);
-/* Takes a CNAME record of the class IN. */
+/* Adds a CNAME record of the class IN. */
 void address_records_add_alias(struct address_records *r, const char *owner, const char *target);
-/* Takes an A or AAAA record of the class IN. BYTES has 4 or 16 bytes, as FAMILY says. */
+/* Adds an A or AAAA record of the class IN. BYTES has 4 or 16 bytes, as FAMILY says. */
 void address_records_add_address(
 	struct address_records *r, const char *owner, int family, const void *bytes);
-/* Takes the records of a whole MESSAGE in wire format. Returns 0, or -1 if it is malformed. */
+/* Adds the records of a whole MESSAGE in wire format. Returns 0, or -1 if it is malformed. */
 MUST_CHECK int address_records_add_message(
 	struct address_records *r, const unsigned char *message, size_t size_bytes);
 

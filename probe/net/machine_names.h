@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The files in which this machine itself says something about names: /etc/resolv.conf lists the
+ * The local configuration of name resolution: /etc/resolv.conf lists the
  * name servers, and /etc/hosts gives some names fixed addresses. Each call reads the file anew.
  */
 #ifndef QUORATE_PROBE_MACHINE_NAMES_H
@@ -16,7 +16,7 @@
 
 struct name_server {
 	struct sockaddr_storage address; /* has the port, but not the interface */
-	/* The interface behind the % of a link-local address (fe80::1%eth0), as a name or number;
+	/* The interface after the % of a link-local address (fe80::1%eth0), as a name or number;
 	 * "": none. */
 	char interface[IF_NAMESIZE];
 };
@@ -34,7 +34,7 @@ bool name_servers_have_search_list(const char *path);
 void name_server_locate(const struct name_server *s, struct sockaddr_storage *out);
 
 /* Whether the file at PATH (as /etc/hosts) gives HOST an address of FAMILY (AF_UNSPEC: any). FOUND has all
- * of them; name servers are not asked for more. */
+ * of them; name servers are then not queried. */
 bool hosts_find(const char *path, const char *host, int family, struct addresses *found);
 
 #endif

@@ -78,7 +78,7 @@ struct ping_channel {
 	struct ping_inbox *inbox; /* owned */
 	/* The MTU of this machine's last error about a packet that was too large. */
 	int64_t local_mtu;
-	uint32_t drops;      /* number of dropped replies when the socket was last asked */
+	uint32_t drops;      /* number of dropped replies when the socket was last queried */
 	int64_t drops_at_us; /* the last instant at which that number had risen */
 	unsigned char random[2048];
 	size_t random_left;
@@ -107,8 +107,8 @@ void pinger_read(void *channel, int fd, int what);
 void pinger_read_errors(struct ping_channel *channel, int fd);
 /* Handles one reply, or one entry of the error queue, of N bytes, read at the instant AT. The bytes
  * come from the network; the fuzzer calls this, too. */
-void pinger_take_reply(
+void pinger_handle_reply(
 	struct ping_channel *channel, struct msghdr *m, size_t n, const struct clock_pair *at);
-void pinger_take_error(struct ping_channel *channel, struct msghdr *m, size_t n);
+void pinger_handle_error(struct ping_channel *channel, struct msghdr *m, size_t n);
 
 #endif

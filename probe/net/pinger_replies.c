@@ -27,7 +27,7 @@
 #define CONTROL_ROOM 128 /* room for an error with its address, and for a timestamp */
 #define SEQUENCES    65536
 
-/* Buffers for one batch. Those used for each reply stand close together in memory, since replies
+/* Buffers for one batch. Those used for each reply are close together in memory, since replies
  * come by the hundred thousand. */
 struct in_packet {
 	struct iovec iov;
@@ -48,7 +48,7 @@ static bool is_framed(const struct ping_channel *c)
 }
 
 /* Restores the sizes that the kernel has overwritten, before each call. */
-static void make_room(struct msghdr *m)
+static void reset_message_sizes(struct msghdr *m)
 {
 	m->msg_namelen = m->msg_name != NULL ? sizeof(union net_address) : 0;
 	m->msg_controllen = STAMP_ROOM;
@@ -64,14 +64,14 @@ struct ping_inbox *pinger_inbox_new(const struct ping_channel *c)
 			.msg_iov = &p->iov,
 			.msg_iovlen = 1,
 			.msg_control = p->control};
-		make_room(&in->message[i].msg_hdr);
+		reset_message_sizes(&in->message[i].msg_hdr);
 	}
 	return in;
 }
 
-/* ---- whose it is */
+/* ---- matching a message to its packet */
 
-static bool went_to(const struct ping_slot *slot, const struct sockaddr *address)
+static bool was_sent_to(const struct ping_slot *slot, const struct sockaddr *address)
 {
 	if (slot->v6)
 		return address->sa_family == AF_INET6 &&
@@ -119,7 +119,7 @@ static struct ping_slot *waiting_at(
 		return NULL;
 	for (uint32_t n = echo->sequence; (slot = pinger_slot(&c->slots, n)) != NULL;
 		n += SEQUENCES)
-		if (slot->state == SLOT_WAITING && went_to(slot, to))
+		if (slot->state == SLOT_WAITING && was_sent_to(slot, to))
 			return slot;
 	return NULL;
 }
@@ -149,10 +149,10 @@ static bool source_matches(
 	const struct ping_slot *slot, const struct icmp_echo *echo, const struct msghdr *m)
 {
 	return echo->from != NULL ? memcmp(echo->from, slot->to, 4) == 0
-				  : went_to(slot, m->msg_name);
+				  : was_sent_to(slot, m->msg_name);
 }
 
-void pinger_take_reply(
+void pinger_handle_reply(
 	struct ping_channel *c, struct msghdr *m, size_t n, const struct clock_pair *at)
 {
 	struct icmp_echo echo;
@@ -187,8 +187,8 @@ static int read_replies(struct ping_channel *c, int fd)
 	struct clock_pair at = clock_read_both();
 	for (int i = 0; i < n; i++) {
 		struct msghdr *m = &in->message[i].msg_hdr;
-		pinger_take_reply(c, m, in->message[i].msg_len, &at);
-		make_room(m);
+		pinger_handle_reply(c, m, in->message[i].msg_len, &at);
+		reset_message_sizes(m);
 	}
 	return n;
 }
@@ -213,7 +213,7 @@ static bool error_of(
 	return false;
 }
 
-void pinger_take_error(struct ping_channel *c, struct msghdr *m, size_t n)
+void pinger_handle_error(struct ping_channel *c, struct msghdr *m, size_t n)
 {
 	struct icmp_echo echo;
 	struct sock_extended_err error;
@@ -224,22 +224,22 @@ void pinger_take_error(struct ping_channel *c, struct msghdr *m, size_t n)
 		c->local_mtu = error.ee_info;
 	if (error.ee_origin != SO_EE_ORIGIN_ICMP && error.ee_origin != SO_EE_ORIGIN_ICMP6)
 		return;
-	struct ping_error told = {
+	struct ping_error failure = {
 		.reason = net_icmp_reason(c->family, error.ee_type, error.ee_code),
 		.by = (struct sockaddr *)&offender};
-	if (told.reason == REASON_OK ||
+	if (failure.reason == REASON_OK ||
 		icmp_parse(c->family, false, m->msg_iov->iov_base, n, &echo) != 0 || echo.reply)
 		return;
-	if (told.reason == REASON_L3_FRAGMENTATION_NEEDED)
-		told.mtu = error.ee_info;
+	if (failure.reason == REASON_L3_FRAGMENTATION_NEEDED)
+		failure.mtu = error.ee_info;
 	struct ping_slot *slot =
 		echo.has_cookie ? slot_of_cookie(c, &echo) : waiting_at(c, &echo, m->msg_name);
 	if (slot == NULL || slot->state != SLOT_WAITING)
 		return;
-	if ((echo.has_cookie && !is_ours(c, &echo, slot)) || !went_to(slot, m->msg_name))
+	if ((echo.has_cookie && !is_ours(c, &echo, slot)) || !was_sent_to(slot, m->msg_name))
 		slot->listener->strays++;
 	else
-		pinger_fail(slot, &told);
+		pinger_fail(slot, &failure);
 }
 
 void pinger_read_errors(struct ping_channel *c, int fd)
@@ -262,11 +262,11 @@ void pinger_read_errors(struct ping_channel *c, int fd)
 		ssize_t n = recvmsg(fd, &m, MSG_DONTWAIT | MSG_ERRQUEUE);
 		if (n == -1)
 			return;
-		pinger_take_error(c, &m, (size_t)n);
+		pinger_handle_error(c, &m, (size_t)n);
 	}
 }
 
-/* The socket is also readable when it has errors. They are looked for when there is no reply, or
+/* The socket is also readable when it has errors. They are read when there is no reply, or
  * when an error has to be read before the next reply. */
 void pinger_read(void *arg, int fd, int what UNUSED)
 {

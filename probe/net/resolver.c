@@ -3,9 +3,9 @@
  * Look-ups of names, each with a question per address family.
  *
  * The two answers need not arrive together, or at all: some name servers drop questions for IPv6
- * addresses (RFC 4074), which must not hide a site that every browser shows. So IPv4 addresses that this
+ * addresses (RFC 4074), which must not fail a site that every browser can load. So IPv4 addresses that this
  * machine has a route to are enough SHORT_WAIT_MS after they came (RFC 8305, section 3). IPv6 addresses
- * alone are taken only after the time in which a lost question for IPv4 is repeated, since a check that
+ * alone are used only after the time in which a lost question for IPv4 is repeated, since a check that
  * knows no IPv4 address cannot fall back to it.
  *
  * A question goes to the name servers in turn, and is repeated with growing intervals until the look-up
@@ -82,13 +82,13 @@ struct question {
 struct resolver_query {
 	struct resolver_query *prev, *next; /* in the resolver's list of all queries */
 	struct resolver *resolver;
-	struct config *config; /* NULL: no name server was asked */
+	struct config *config; /* NULL: no name server was queried */
 	char *host;
 	struct question v4, v6;
 	/* Addresses of both families, in the order of their arrival; NULL: none yet. */
 	struct addresses *found;
-	int64_t patience_ms; /* of resolver_find_all(); 0: the query is of resolver_find() */
-	int64_t timeout_ms;  /* of the caller */
+	int64_t second_family_ms; /* the wait for the second family in resolver_find_all(); 0: another function made the query */
+	int64_t timeout_ms; /* of the caller */
 	enum address_family family;
 	int64_t give_up_at_ms;
 	resolver_fn done;
@@ -219,10 +219,10 @@ int64_t resolver_failover_ms(const struct resolver *r)
 	return (int64_t)(r->config->n_servers - 1) * REPEAT_FIRST_MS;
 }
 
-/* ---- what an answer means */
+/* ---- interpreting responses */
 
 /* Whether this machine has no route to any of its name servers. */
-static bool has_no_way_out(const struct config *config)
+static bool has_no_route_to_servers(const struct config *config)
 {
 	for (int i = 0; i < config->n_servers; i++)
 		if (net_has_route((const struct sockaddr *)&config->address[i]))
@@ -234,7 +234,7 @@ static bool has_no_way_out(const struct config *config)
  * Whether REASON is a fault of one name server, so that another one may know the answer. For c-ares
  * 1.34, a REFUSED without the question, as Unbound sends it, is a malformed response.
  */
-static bool is_of_server(enum reason reason)
+static bool is_server_fault(enum reason reason)
 {
 	return reason == REASON_DNS_SERVFAIL || reason == REASON_DNS_REFUSED ||
 	       reason == REASON_DNS_RCODE || reason == REASON_DNS_BAD_RESPONSE;
@@ -273,8 +273,8 @@ static int64_t wait_ms(const struct resolver_query *q)
 {
 	if (!is_open(&q->v4) && !is_open(&q->v6))
 		return 0;
-	if (q->patience_ms > 0 && q->found != NULL)
-		return q->patience_ms;
+	if (q->second_family_ms > 0 && q->found != NULL)
+		return q->second_family_ms;
 	if (q->found == NULL && q->v4.reason != REASON_DNS_NXDOMAIN)
 		return -1;
 	return is_open(&q->v4) ? long_wait_ms(q) : SHORT_WAIT_MS;
@@ -301,7 +301,7 @@ static enum reason failure_of(const struct resolver_query *q)
 	return q->v4.reason == REASON_DNS_NO_ADDRESS && failed ? q->v6.reason : q->v4.reason;
 }
 
-/* ---- telling */
+/* ---- delivering the result */
 
 static void question_clear(struct question *q)
 {
@@ -337,14 +337,14 @@ static void sort_addresses(const struct addresses *found, struct addresses *out)
 				out->item[out->n++] = found->item[k];
 }
 
-/* Frees Q, and delivers its answer. */
-static void tell(void *arg)
+/* Frees the query ARG, and delivers its result. */
+static void deliver_result(void *arg)
 {
 	struct resolver_query *q = arg;
 	resolver_fn done = q->done;
 	void *callers = q->arg;
 	struct addresses found;
-	if (q->patience_ms > 0 && q->found != NULL)
+	if (q->second_family_ms > 0 && q->found != NULL)
 		found = *q->found;
 	else
 		sort_addresses(q->found, &found);
@@ -356,10 +356,10 @@ static void tell(void *arg)
 static void waited_cb(void *arg)
 {
 	if (has_enough(arg))
-		tell(arg);
+		deliver_result(arg);
 }
 
-/* ---- asking */
+/* ---- querying */
 
 /* An IPv4-mapped address (::ffff:192.0.2.1) is reached by IPv4, so it counts as that IPv4 address.
  * Returns REASON_OK if FOUND has an address of the wanted family. */
@@ -373,7 +373,7 @@ static enum reason add_addresses(struct resolver_query *q, const struct addresse
 			continue;
 		if (q->found == NULL)
 			q->found = mem_alloc(sizeof(*q->found));
-		if (q->patience_ms > 0)
+		if (q->second_family_ms > 0)
 			addresses_add_sorted(q->found, (struct sockaddr *)&address);
 		else
 			addresses_add(q->found, (struct sockaddr *)&address);
@@ -390,19 +390,19 @@ static void conclude(struct question *q, enum reason reason)
 	struct resolver_query *query = q->query;
 	resolver_request_abandon(&q->request);
 	timer_stop(&q->repeat);
-	if (reason == REASON_DNS_UNREACHABLE && has_no_way_out(query->config))
+	if (reason == REASON_DNS_UNREACHABLE && has_no_route_to_servers(query->config))
 		reason = REASON_INTERNAL_NETWORK;
 	q->reason = reason != REASON_OK && q->first_reason != REASON_OK ? q->first_reason : reason;
 	q->answered = true;
 	int64_t ms = wait_ms(query);
 	if (ms == 0 && !query->resolver->in_call)
-		tell(query);
+		deliver_result(query);
 	else if (ms >= 0)
 		timer_set(&query->timer, ms);
 }
 
 /* Queries the next server that has not failed. The look-up may be freed afterwards. */
-static void ask_next(void *arg)
+static void query_next_server(void *arg)
 {
 	struct question *q = arg;
 	const struct config *config = q->query->config;
@@ -423,7 +423,7 @@ static void on_server_failed(
 	struct question *q, const struct resolver_channel *channel, enum reason reason)
 {
 	const struct config *config = q->query->config;
-	if (is_of_server(reason) && q->first_reason == REASON_OK)
+	if (is_server_fault(reason) && q->first_reason == REASON_OK)
 		q->first_reason = reason;
 	for (int i = 0; i < config->n_servers; i++)
 		if (config->channel[i] == channel)
@@ -431,33 +431,33 @@ static void on_server_failed(
 	if (q->failed == (1U << config->n_servers) - 1)
 		conclude(q, reason);
 	else if (q->turn < config->n_servers) /* otherwise the others have open queries */
-		ask_next(q);
+		query_next_server(q);
 }
 
-static void on_answer(void *arg, const struct resolver_channel *channel, enum reason reason,
-	const struct addresses *found)
+static void on_channel_response(void *arg, const struct resolver_channel *channel,
+	enum reason reason, const struct addresses *found)
 {
 	struct question *q = arg;
-	if (is_of_server(reason) || reason == REASON_DNS_UNREACHABLE)
+	if (is_server_fault(reason) || reason == REASON_DNS_UNREACHABLE)
 		on_server_failed(q, channel, reason);
-	else if (reason != REASON_DNS_TIMEOUT) /* only ask_next() gives up */
+	else if (reason != REASON_DNS_TIMEOUT) /* only query_next_server() gives up */
 		conclude(q, found != NULL ? add_addresses(q->query, found) : reason);
 }
 
-static void ask(struct resolver_query *query, struct question *q, int family)
+static void start_question(struct resolver_query *query, struct question *q, int family)
 {
 	*q = (struct question){.query = query,
 		.request = {.host = query->host,
 			.family = family,
-			.sorted = query->patience_ms > 0,
-			.done = on_answer,
+			.sorted = query->second_family_ms > 0,
+			.done = on_channel_response,
 			.arg = q},
 		.asked = true};
-	timer_init(&q->repeat, query->resolver->loop, ask_next, q);
-	ask_next(q);
+	timer_init(&q->repeat, query->resolver->loop, query_next_server, q);
+	query_next_server(q);
 }
 
-/* ---- names that need no asking */
+/* ---- names that need no query */
 
 static const int families[] = {
 	[FAMILY_AUTO] = AF_UNSPEC, [FAMILY_IPV4] = AF_INET, [FAMILY_IPV6] = AF_INET6};
@@ -492,14 +492,14 @@ bool resolver_literal(
 /* ---- the interface */
 
 static struct resolver_query *find(struct resolver *r, const char *host, enum address_family family,
-	int64_t patience_ms, int64_t timeout_ms, resolver_fn done, void *arg)
+	int64_t second_family_ms, int64_t timeout_ms, resolver_fn done, void *arg)
 {
 	struct resolver_query *q = mem_alloc(sizeof(*q));
 	struct addresses known;
 	q->resolver = r;
 	q->host = mem_strdup(host);
 	q->family = family;
-	q->patience_ms = patience_ms;
+	q->second_family_ms = second_family_ms;
 	q->timeout_ms = timeout_ms;
 	q->done = done;
 	q->arg = arg;
@@ -518,9 +518,9 @@ static struct resolver_query *find(struct resolver *r, const char *host, enum ad
 		q->give_up_at_ms = clock_now_ms() + CHANNEL_PATIENCE_MS;
 		// NOLINTBEGIN(clang-analyzer-unix.Malloc): Q is not freed while `in_call` is set
 		if (family != FAMILY_IPV6)
-			ask(q, &q->v4, AF_INET);
+			start_question(q, &q->v4, AF_INET);
 		if (family != FAMILY_IPV4)
-			ask(q, &q->v6, AF_INET6);
+			start_question(q, &q->v6, AF_INET6);
 	}
 	r->in_call = false;
 	if (wait_ms(q) >= 0)

@@ -29,13 +29,13 @@ bool resolver_has_search_list(const struct resolver *resolver);
 /* How long a query takes to reach the last name server when all others are silent. */
 int64_t resolver_failover_ms(const struct resolver *resolver);
 
-/* Answers for a literal address (with or without brackets) and for "localhost", for which no name
- * server is asked. Returns false when HOST is neither. */
+/* Resolves a literal address (with or without brackets) or "localhost", without querying a name
+ * server. Returns false if HOST is neither. */
 bool resolver_literal(
 	const char *host, enum address_family family, enum reason *reason, struct addresses *found);
 
-/* Receives the answer: REASON_OK and at least one address; or a dns.* reason; or internal.network
- * or internal.resources when the probe could not ask.
+/* Receives the result: REASON_OK and at least one address; or a dns.* reason; or internal.network
+ * or internal.resources when the probe could not send the query.
  *
  * Names are absolute. The search list of resolv.conf is not used, since a wildcard in a local
  * domain could then answer for a name that does not exist. /etc/hosts is read first. */

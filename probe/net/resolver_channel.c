@@ -169,7 +169,7 @@ static ares_ssize_t receive(ares_socket_t fd, void *data, size_t size_bytes, int
 }
 
 /* All queries to one server share a socket. The kernel reports the ICMP error of one query at the
- * next send(), which c-ares takes for a failure of the second query alone: the first would wait for
+ * next send(), which c-ares treats as a failure of the second query alone: the first would wait for
  * its timeout. The repeated datagram causes another error, which c-ares reads from the socket and
  * applies to all queries. a_refusal_is_told_at_once in resolver_test.c fails if that changes. */
 static ares_ssize_t send_parts(ares_socket_t fd, const struct iovec *part, int n, void *arg UNUSED)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Invariant: the helper has no memory of the probe, no file of it but the socket, and none of its environment. */
+/* Invariant: the helper shares no memory with the probe, no descriptor but the socket, and of its environment only TMPDIR. */
 #include "probe/programs/helper.h"
 
 #include <errno.h>
@@ -15,7 +15,7 @@ bool helper_is_called(int argc, char *const *argv)
 	return argc > 1 && strcmp(argv[1], HELPER_WORD) == 0;
 }
 
-/* Supervisors that have ended. So what they and their programs took counts for the probe, as getrusage() has it. */
+/* Reaps supervisors that have exited, so that getrusage() attributes their resources, and those of their programs, to the probe. */
 static void reap(int number)
 {
 	int error = errno;
@@ -25,7 +25,7 @@ static void reap(int number)
 	errno = error;
 }
 
-/* Receives an order and the connection for its answer. Returns the length; 0: the probe has ended. */
+/* Receives an order and the connection for its response. Returns the length; 0: the probe has exited. */
 static ssize_t receive(char *order, int *fd)
 {
 	union {
@@ -48,7 +48,7 @@ static ssize_t receive(char *order, int *fd)
 	return n;
 }
 
-/* Finds the words of an order of N bytes. Returns how many there are; 0: it is none. */
+/* Splits an order of N bytes into its words. Returns their number; 0: the order is invalid. */
 static size_t split(char *order, size_t n, char *word[ORDER_WORDS_MAX + 1])
 {
 	size_t words = 0;
@@ -80,12 +80,14 @@ static void serve(char *order, size_t n, int fd, const struct sandbox *sandbox)
 int helper_main(int argc, char *const *argv)
 {
 	static char order[ORDER_MAX_BYTES];
-	static struct sandbox sandbox; /* as long as the process */
+	static struct sandbox sandbox; /* lives as long as the process */
 	ssize_t n;
 	int fd;
 	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = reap, .sa_flags = SA_RESTART}, NULL);
-	signal(SIGHUP, SIG_IGN); /* the probe reads its file again; nothing of it is known here */
-	signal(SIGINT, SIG_IGN); /* the probe ends first, and with it all that is here */
+	signal(SIGHUP,
+		SIG_IGN); /* it reloads the probe's configuration, which the helper does not use */
+	signal(SIGINT,
+		SIG_IGN); /* the probe exits first, which ends the helper and its supervisors */
 	signal(SIGTERM, SIG_IGN);
 	signal(SIGUSR1, SIG_IGN); /* these two change the probe's log level */
 	signal(SIGUSR2, SIG_IGN);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Landlock is the part of the kernel by which a process gives up access to files (Linux 5.13, landlock(7)). It has rules that allow, and none that forbid. So everything beside a hidden path is allowed: the other entries
- * of the folder that it is in, those of the folder above, and so on.
+ * Landlock lets a process give up access to files (Linux 5.13, landlock(7)). It has only rules
+ * that allow. So everything around a hidden path is allowed: the other entries of its directory,
+ * those of the parent directory, and so on.
  */
 #include "probe/programs/sandbox.h"
 
@@ -36,7 +37,7 @@ struct ruleset {
 	uint64_t files, network, scopes;
 };
 
-/* Returns 0, or -1 and errno. What does not exist needs no rule, and a link leads to what has its own. */
+/* Returns 0, or -1 and errno. A missing path needs no rule, and the target of a symbolic link has its own. */
 static int allow(int rules, const char *path, uint64_t access)
 {
 	struct landlock_path_beneath_attr rule = {.allowed_access = access};
@@ -55,8 +56,8 @@ static int allow(int rules, const char *path, uint64_t access)
 	return failed;
 }
 
-/* Whether OUTER is INNER, or a folder that it is in. */
-static bool holds(const char *outer, const char *inner)
+/* Whether OUTER is INNER, or a directory that contains it. */
+static bool contains_path(const char *outer, const char *inner)
 {
 	size_t n = strlen(outer);
 	if (n > 0 && outer[n - 1] == '/')
@@ -69,9 +70,9 @@ static int allow_around(int rules, const char *path, char *const *hidden, int n)
 	char inner[PATH_MAX];
 	bool whole = true;
 	for (int i = 0; i < n; i++) {
-		if (holds(hidden[i], path))
+		if (contains_path(hidden[i], path))
 			return 0;
-		whole = whole && !holds(path, hidden[i]);
+		whole = whole && !contains_path(path, hidden[i]);
 	}
 	if (whole)
 		return allow(rules, path, READING);
@@ -91,7 +92,7 @@ static int allow_around(int rules, const char *path, char *const *hidden, int n)
 	return failed;
 }
 
-/* ---- all of it */
+/* ---- the ruleset */
 
 static int add_rules(int rules, char *const *hidden, int n, const char *folder, uint64_t writing)
 {

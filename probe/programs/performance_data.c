@@ -2,9 +2,9 @@
 /*
  * 'label'=value[UOM];[warn];[crit];[min];[max]
  *
- * A label with blanks, = or ' stands between quotes, in which '' is one quote. The value U means that it could
+ * A label with blanks, = or ' is in quotes, in which '' is one quote. The value U means that it could
  * not be determined. Ranges are kept as they are written. A text that is longer than a result may have is cut;
- * a range that is longer is left out, since a part of it would say something else.
+ * a range that is longer is left out, since a part of it would have another meaning.
  */
 #include "probe/programs/performance_data.h"
 
@@ -37,7 +37,7 @@ static void skip_blanks(struct span *s)
 
 /* ---- one value */
 
-/* Reads the label and the = behind it. Returns the label, or NULL. */
+/* Reads the label and the = after it. Returns the label, or NULL. */
 static char *read_name(struct span *s)
 {
 	char name[MEASURE_NAME_MAX + 1];
@@ -63,7 +63,7 @@ static char *read_name(struct span *s)
 	return utf8_clean(name, n, MEASURE_NAME_MAX);
 }
 
-/* Takes the number at the beginning of S. NAN: there is none. */
+/* Reads the number at the beginning of S. NAN: there is none. */
 static double read_number(struct span *s)
 {
 	char text[NUMBER_MAX_BYTES + 1], *end;
@@ -115,7 +115,7 @@ static double read_limit(struct span *s)
 	return part.at == part.end ? value : NAN;
 }
 
-/* Reads what stands behind the =, up to a blank. Returns false if it is no value. */
+/* Reads the text after the =, up to a blank. Returns false if it is not a value. */
 static bool read_value(struct span *s, struct measure *m)
 {
 	struct span all = *s;
@@ -137,7 +137,7 @@ static bool read_value(struct span *s, struct measure *m)
 	return true;
 }
 
-/* ---- all of them */
+/* ---- all values */
 
 static void read_all(struct span s, struct list *measures)
 {

@@ -218,7 +218,7 @@ static int fill_in(struct buf *out, const struct program *p, const struct progra
 	return -1;
 }
 
-/* Whether the monitor says something for which the command has no place. */
+/* The name of a value in VALUES for which the command has no placeholder; NULL: there is none. */
 static const char *superfluous(const struct program *p, const struct program_values *values)
 {
 	if (values->host != NULL && !program_has_host(p))

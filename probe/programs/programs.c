@@ -19,8 +19,8 @@
 #include <unistd.h>
 #include <utlist.h>
 
-#define ANSWER_MAX_BYTES (sizeof(struct answer_head) + PROGRAM_OUTPUT_BYTES)
-/* The program is ended this part of its time before its check, so that the supervisor can say what it had written. */
+#define RESPONSE_MAX_BYTES (sizeof(struct response_head) + PROGRAM_OUTPUT_BYTES)
+/* The program is killed this fraction of its time before the check's deadline, so that the supervisor can still report its output. */
 #define MARGIN_PART 8
 
 struct programs {
@@ -32,7 +32,7 @@ struct programs {
 	int socket;            /* to the helper; -1: none */
 	struct program_run *running, *waiting;
 	int64_t n_running;
-	struct timer pump; /* starts those that wait */
+	struct timer pump; /* starts queued runs */
 };
 
 /* ---- the helper process */
@@ -43,7 +43,7 @@ static void helper_stop(struct programs *p)
 		return;
 	close(p->socket);
 	p->socket = -1;
-	kill(p->helper, SIGKILL); /* supervisors go on: each is a process of its own */
+	kill(p->helper, SIGKILL); /* supervisors keep running, as separate processes */
 	waitpid(p->helper, NULL, 0);
 	p->helper = 0;
 }
@@ -108,7 +108,7 @@ static int send_order(const struct programs *p, const char *order, size_t n, int
 	return sendmsg(p->socket, &message, MSG_NOSIGNAL | MSG_DONTWAIT) == (ssize_t)n ? 0 : -1;
 }
 
-/* If the helper has ended, another one is started. */
+/* Sends the order for RUN. If the helper has exited, another one is started. */
 static int order(struct programs *p, const struct program_run *run, int fd)
 {
 	struct buf text;
@@ -136,7 +136,7 @@ static int order(struct programs *p, const struct program_run *run, int fd)
 
 /* ---- runs */
 
-static void leave(struct program_run *run)
+static void detach_run(struct program_run *run)
 {
 	struct programs *p = run->programs;
 	if (run->began_at_us != 0) {
@@ -152,16 +152,16 @@ static void leave(struct program_run *run)
 	strings_clear(&run->command);
 }
 
-/* Reads the answer of the supervisor. Returns false if it is not whole. */
-static bool read_answer(const struct program_run *run, struct program_answer *out)
+/* Parses the response of the supervisor. Returns false if it is incomplete. */
+static bool parse_response(const struct program_run *run, struct program_outcome *out)
 {
-	struct answer_head head;
+	struct response_head head;
 	if (run->answer.size_bytes < sizeof(head))
 		return false;
 	memcpy(&head, run->answer.data, sizeof(head));
 	if (run->answer.size_bytes - sizeof(head) != (uint64_t)head.output_bytes + head.error_bytes)
 		return false;
-	*out = (struct program_answer){.end = (enum program_end)head.end,
+	*out = (struct program_outcome){.end = (enum program_end)head.end,
 		.number = head.number,
 		.output = run->answer.data + sizeof(head),
 		.output_bytes = head.output_bytes > 0 ? head.output_bytes : head.error_bytes};
@@ -170,13 +170,13 @@ static bool read_answer(const struct program_run *run, struct program_answer *ou
 
 static void finish(struct program_run *run)
 {
-	struct program_answer answer;
-	bool whole = read_answer(run, &answer);
-	leave(run);
+	struct program_outcome answer;
+	bool whole = parse_response(run, &answer);
+	detach_run(run);
 	run->done(run->arg, whole ? &answer : NULL);
 }
 
-static void on_answer(void *arg, int fd, int what UNUSED)
+static void on_supervisor_readable(void *arg, int fd, int what UNUSED)
 {
 	struct program_run *run = arg;
 	char part[16384];
@@ -197,7 +197,7 @@ static void begin(struct programs *p, struct program_run *run)
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) == -1)
 		log_errno("programs.socket");
 	run->fd = pair[0];
-	loop_fd_init(&run->watch, p->loop, run->fd, on_answer, run);
+	loop_fd_init(&run->watch, p->loop, run->fd, on_supervisor_readable, run);
 	if (pair[0] == -1 || order(p, run, pair[1]) == -1) {
 		close(pair[1]);
 		finish(run);
@@ -225,7 +225,7 @@ void program_run_start(struct program_run *run, struct programs *p, struct strin
 		.arg = arg,
 		.fd = -1};
 	*take = (struct strings){0};
-	buf_init(&run->answer, ANSWER_MAX_BYTES);
+	buf_init(&run->answer, RESPONSE_MAX_BYTES);
 	DL_APPEND(p->waiting, run);
 	timer_set(&p->pump, 0);
 }
@@ -233,11 +233,11 @@ void program_run_start(struct program_run *run, struct programs *p, struct strin
 void program_run_stop(struct program_run *run)
 {
 	if (run->programs != NULL)
-		leave(run);
+		detach_run(run);
 	buf_clear(&run->answer);
 }
 
-/* ---- all of them */
+/* ---- the runner */
 
 struct programs *programs_new(
 	struct loop *loop, const struct list *list, int64_t at_once, const struct strings *hidden)

@@ -21,14 +21,14 @@ void programs_set(struct programs *p, const struct list *list, int64_t at_once);
 const struct program *programs_named(const struct programs *p, const char *name);
 
 /* How a program exited. OUTPUT is its standard output or, if that is empty, its standard error. */
-struct program_answer {
+struct program_outcome {
 	enum program_end end;
 	int number; /* status, signal or errno */
 	const char *output;
 	size_t output_bytes;
 };
 /* ANSWER is valid during the call. NULL: the helper process has failed. */
-typedef void (*program_done_fn)(void *arg, const struct program_answer *answer);
+typedef void (*program_done_fn)(void *arg, const struct program_outcome *answer);
 
 /* One run, embedded in the state of a check. After program_run_stop() there is no callback. */
 struct program_run {

@@ -50,8 +50,8 @@ static int set_limits(int64_t limit_ms)
 	return limit(RLIMIT_CPU, limit_ms / 1000 + 2);
 }
 
-/* When memory is short, the kernel ends the program, and not the probe. */
-static void go_first(void)
+/* When memory is short, the kernel kills the program, and not the probe. */
+static void raise_oom_score(void)
 {
 	int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
 	if (fd == -1)
@@ -60,8 +60,8 @@ static void go_first(void)
 	close(fd);
 }
 
-/* File 0 becomes /dev/null. The others are closed by execve(). */
-static int take_files(int out, int err)
+/* Standard input becomes /dev/null. Descriptors from 3 on are closed by execve(). */
+static int redirect_stdio(int out, int err)
 {
 	int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
 	if (null == -1 || dup2(null, 0) == -1 || dup2(out, 1) == -1 || dup2(err, 2) == -1)
@@ -69,7 +69,7 @@ static int take_files(int out, int err)
 	return close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
 }
 
-/* A probe that is root gives its programs another user. Capabilities end with execve(), since none is ambient. */
+/* If the probe is root, its programs run as nobody. Capabilities end with execve(), since none is ambient. */
 static int drop_privileges(void)
 {
 	if (geteuid() == 0 &&
@@ -81,7 +81,7 @@ static int drop_privileges(void)
 	return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
 }
 
-static void usual_signals(void)
+static void reset_signals(void)
 {
 	sigset_t none;
 	for (int number = 1; number < NSIG; number++)
@@ -93,14 +93,14 @@ static void usual_signals(void)
 int sandbox_enter(const struct sandbox *sandbox, const struct sandbox_folder *folder, int out,
 	int err, int64_t limit_ms)
 {
-	usual_signals();
-	go_first();
+	reset_signals();
+	raise_oom_score();
 	umask(077);
 	if (setsid() == -1 || chdir(folder->path) == -1 || drop_privileges() == -1 ||
 		landlock_restrict(sandbox->hidden, sandbox->n_hidden, folder->path) == -1 ||
-		take_files(out, err) == -1)
+		redirect_stdio(out, err) == -1)
 		return -1;
-	/* The limits are for the program, which needs less than a process with sanitizers. */
+	/* The limits are set last: they suit the program, but not this process if it is built with sanitizers. */
 	return set_limits(limit_ms);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The private folder of a program. It is emptied by somebody who does not trust what is in it. */
+/* The private working directory of a program. Its content is untrusted when it is removed. */
 #include "probe/programs/sandbox.h"
 
 #include <dirent.h>
@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define DEPTH_MAX 64 /* of folders in folders: a program that makes more leaves them behind */
+#define DEPTH_MAX 64 /* of nested directories; deeper ones are left behind */
 #define NOBODY    65534
 
 int sandbox_folder_make(struct sandbox_folder *folder)

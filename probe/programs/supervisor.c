@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Watches one program. It is done when the program itself has ended, whatever others still hold its output open. All that
- * it has started is ended, too: its process group at one stroke, and what has left the group when it becomes a child
- * of the supervisor, to which the kernel gives orphans.
+ * Supervises one program. The run ends when the program itself has exited, even if other
+ * processes still hold its output open. All of its descendants are killed too: its process group
+ * at once, and those that have left the group when they become children of the supervisor, which
+ * is their subreaper.
  */
 #include "probe/programs/helper.h"
 
@@ -20,7 +21,7 @@
 #include <unistd.h>
 
 #define SWEEPS_MAX                                                                                 \
-	1000 /* a program that forks faster than it is ended is left to the limit of its processes */
+	1000 /* a program that forks faster than it is killed is left to its process limit */
 
 enum { OUTPUT, ERRORS, STREAMS };
 
@@ -30,14 +31,14 @@ struct supervisor {
 	int pipe[STREAMS]; /* -1: ended */
 	char *text[STREAMS];
 	uint32_t n[STREAMS];
-	struct answer_head answer;
+	struct response_head answer;
 };
 
 /* ---- the program's processes */
 
 static void on_child(int number UNUSED)
 {
-	/* It only has to end ppoll(). */
+	/* The handler only has to interrupt ppoll(). */
 }
 
 /* Sends SIGKILL to all children of this process. Returns how many there are. */
@@ -56,26 +57,26 @@ static int kill_children(void)
 	return n;
 }
 
-/* The program's group is ended at one stroke, so that nothing in it can fork on. */
-static void end_group(const struct supervisor *k)
+/* The program's process group is killed at once, so that no member can keep forking. */
+static void kill_group(const struct supervisor *k)
 {
 	if (k->leader > 0)
 		kill(-k->leader, SIGKILL);
 }
 
-/* Ends what has left the group, and waits for all of it. */
-static void end_rest(void)
+/* Kills and reaps the processes that have left the group. */
+static void kill_orphans(void)
 {
 	for (int sweep = 0; sweep < SWEEPS_MAX && kill_children() > 0; sweep++)
 		waitpid(-1, NULL, 0);
 }
 
-/* What the child does instead of returning. FAULT tells the supervisor why there is no program. */
-static NORETURN void become(char *const *command, const struct sandbox *sandbox,
+/* Runs in the child: enters the sandbox and executes COMMAND. A failure is written to the descriptor FAULT. */
+static NORETURN void exec_in_sandbox(char *const *command, const struct sandbox *sandbox,
 	const struct sandbox_folder *folder, const int pipe_to[STREAMS], int fault,
 	int64_t limit_ms)
 {
-	struct answer_head why = {.end = PROGRAM_NO_SANDBOX};
+	struct response_head why = {.end = PROGRAM_NO_SANDBOX};
 	if (sandbox_enter(sandbox, folder, pipe_to[OUTPUT], pipe_to[ERRORS], limit_ms) == 0) {
 		why.end = PROGRAM_NOT_STARTED;
 		execve(command[0], command, sandbox_environment(folder));
@@ -85,19 +86,20 @@ static NORETURN void become(char *const *command, const struct sandbox *sandbox,
 	_exit(127);
 }
 
-/* Returns whether the program runs; otherwise the answer says why not. */
+/* Returns whether the program runs; otherwise k->answer has the error. */
 static bool begin(struct supervisor *k, char *const *command, const struct sandbox *sandbox,
 	const struct sandbox_folder *folder, int64_t limit_ms)
 {
 	int output[2], errors[2], fault[2];
-	k->answer = (struct answer_head){.end = PROGRAM_NO_SANDBOX};
+	k->answer = (struct response_head){.end = PROGRAM_NO_SANDBOX};
 	if (pipe2(output, O_CLOEXEC) == -1 || pipe2(errors, O_CLOEXEC) == -1 ||
 		pipe2(fault, O_CLOEXEC) == -1 || (k->leader = fork()) == -1) {
 		k->answer.number = errno;
 		return false;
 	}
 	if (k->leader == 0)
-		become(command, sandbox, folder, (int[]){output[1], errors[1]}, fault[1], limit_ms);
+		exec_in_sandbox(command, sandbox, folder, (int[]){output[1], errors[1]}, fault[1],
+			limit_ms);
 	close(output[1]);
 	close(errors[1]);
 	close(fault[1]);
@@ -144,7 +146,7 @@ static bool read_all(struct supervisor *k)
 
 /* ---- waiting */
 
-/* Whether the program itself has ended. It stays a zombie, so that the number of its group belongs to nobody else. */
+/* Whether the program itself has exited. It stays a zombie, so that its process group ID cannot be reused. */
 static bool has_ended(struct supervisor *k)
 {
 	siginfo_t how = {.si_pid = 0};
@@ -156,8 +158,8 @@ static bool has_ended(struct supervisor *k)
 	return true;
 }
 
-/* Waits for output, the end of a child, or the end of the check. Returns false if the probe is no longer interested. */
-static bool wait_for_news(const struct supervisor *k, int64_t left_ms, const sigset_t *open)
+/* Waits for output, the end of a child, or the end of the check. Returns false if the probe has closed the connection. */
+static bool wait_for_event(const struct supervisor *k, int64_t left_ms, const sigset_t *open)
 {
 	struct pollfd what[] = {{.fd = k->fd, .events = POLLIN},
 		{.fd = k->pipe[OUTPUT], .events = POLLIN},
@@ -167,28 +169,28 @@ static bool wait_for_news(const struct supervisor *k, int64_t left_ms, const sig
 	return what[0].revents == 0;
 }
 
-/* Returns whether the probe wants to know how it ended. */
+/* Returns whether the probe still waits for the outcome. */
 static bool watch(struct supervisor *k, int64_t limit_ms, const sigset_t *open)
 {
 	int64_t until_ms = clock_now_ms() + limit_ms, left_ms;
 	while (!has_ended(k)) {
 		if (!read_all(k)) {
-			k->answer = (struct answer_head){.end = PROGRAM_TALKED_TOO_MUCH};
+			k->answer = (struct response_head){.end = PROGRAM_OUTPUT_EXCEEDED};
 			return true;
 		}
 		if ((left_ms = until_ms - clock_now_ms()) <= 0) {
-			k->answer = (struct answer_head){.end = PROGRAM_TIMED_OUT};
+			k->answer = (struct response_head){.end = PROGRAM_TIMED_OUT};
 			return true;
 		}
-		if (!wait_for_news(k, left_ms, open))
+		if (!wait_for_event(k, left_ms, open))
 			return false;
 	}
 	if (!read_all(k))
-		k->answer = (struct answer_head){.end = PROGRAM_TALKED_TOO_MUCH};
+		k->answer = (struct response_head){.end = PROGRAM_OUTPUT_EXCEEDED};
 	return true;
 }
 
-/* ---- the answer */
+/* ---- the response */
 
 static void send_all(int fd, const void *data, size_t n)
 {
@@ -203,7 +205,7 @@ static void send_all(int fd, const void *data, size_t n)
 	}
 }
 
-static void answer(struct supervisor *k)
+static void send_response(struct supervisor *k)
 {
 	k->answer.output_bytes = k->n[OUTPUT];
 	k->answer.error_bytes = k->n[ERRORS];
@@ -225,15 +227,15 @@ void supervisor_run(int fd, int64_t limit_ms, char *const *command, const struct
 	prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
 	bool wanted = true;
 	if (sandbox_folder_make(&folder) == -1) {
-		k.answer = (struct answer_head){.end = PROGRAM_NO_SANDBOX, .number = errno};
-		answer(&k);
+		k.answer = (struct response_head){.end = PROGRAM_NO_SANDBOX, .number = errno};
+		send_response(&k);
 		return;
 	}
 	if (begin(&k, command, sandbox, &folder, limit_ms))
 		wanted = watch(&k, limit_ms, &open);
-	end_group(&k);
+	kill_group(&k);
 	if (wanted)
-		answer(&k);
-	end_rest();
+		send_response(&k);
+	kill_orphans();
 	sandbox_folder_remove(&folder);
 }

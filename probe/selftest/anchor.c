@@ -107,7 +107,7 @@ const struct schema anchor_schema = {.name = "anchor",
 	.size_bytes = sizeof(struct anchor),
 	.check = check_anchor};
 
-/* ---- what is made of it */
+/* ---- jobs and properties */
 
 struct job *anchor_job(const struct anchor *a, int64_t every_ms)
 {

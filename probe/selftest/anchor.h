@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * An anchor: a host of the probe's local file that always answers. It is checked like the target of
+ * An anchor: a host in the probe's configuration that always responds. It is checked like the target of
  * a monitor, but the address policy does not apply to it.
  */
 #ifndef QUORATE_PROBE_ANCHOR_H
@@ -13,7 +13,7 @@
 #define ANCHOR_TIMEOUT_MS 3000
 
 struct anchor {
-	/* The target, at the place of its check's type; the others are NULL. */
+	/* The target, at the index of its check's type; the others are NULL. */
 	char *target[CHECK_KIND_COUNT];
 	int family;  /* enum address_family; -1: that of the address, and IPv4 for a name */
 	char *proxy; /* name of a proxy in the same file; NULL: none */

@@ -34,12 +34,12 @@ struct anchors {
 
 /* ---- results that wait */
 
-static void judged(void *arg, struct job *job, struct result *take, int64_t ended_at_ms)
+static void deliver_result(void *arg, struct job *job, struct result *take, int64_t ended_at_ms)
 {
 	struct anchors *a = arg;
 	int64_t began_at_ms = ended_at_ms - take->duration_ms;
 	a->hooks.judged(a->hooks.arg, take, ended_at_ms,
-		self_test_spoils(&a->state, job->monitor, take, began_at_ms));
+		self_test_invalidating_part(&a->state, job->monitor, take, began_at_ms));
 }
 
 void anchors_flush(struct anchors *a)
@@ -57,12 +57,12 @@ static void plan(struct anchors *a)
 	timer_set(&a->next, at_ms > now_ms ? at_ms - now_ms : 0);
 }
 
-void anchors_take(struct anchors *a, struct job *job, struct result *take, int64_t ended_at_ms)
+void anchors_submit(struct anchors *a, struct job *job, struct result *take, int64_t ended_at_ms)
 {
-	bool known = self_test_spoils(
+	bool known = self_test_invalidating_part(
 			     &a->state, job->monitor, take, ended_at_ms - take->duration_ms) >= 0;
 	if (!a->judges || known || take->verdict != VERDICT_DOWN) {
-		judged(a, job, take, ended_at_ms);
+		deliver_result(a, job, take, ended_at_ms);
 		return;
 	}
 	held_add(&a->held, job, take, ended_at_ms);
@@ -119,7 +119,7 @@ static void on_done(void *arg, struct job *job, struct result *r)
 		return;
 	a->slot[i].seen = true;
 	a->anchor[i].seen = a->hooks.believed(a->hooks.arg, r)
-				    ? self_test_see(r, a->anchor[i].name != NULL)
+				    ? self_test_classify(r, a->anchor[i].name != NULL)
 				    : SEEN_NOT;
 	log_debug("probe.anchor target=%s verdict=%s reason=%s", log_quote(job->monitor->target),
 		verdict_names[r->verdict], reason_code((enum reason)r->reason));
@@ -150,7 +150,7 @@ struct anchors *anchors_new(
 	a->loop = loop;
 	a->engine = engine;
 	a->hooks = *hooks;
-	a->held = (struct held){.release = judged, .arg = a};
+	a->held = (struct held){.release = deliver_result, .arg = a};
 	a->state = SELF_TEST_NEW;
 	a->began_at_ms = INT64_MIN;
 	timer_init(&a->next, loop, begin_round, a);
@@ -181,8 +181,8 @@ void anchors_set(struct anchors *a, const struct list *conf)
 	int64_t now_ms = clock_now_ms();
 	a->judges = false;
 	for (int part = 0; part < SELF_TEST_PARTS; part++)
-		a->judges |= self_test_judges(part, a->anchor, a->n);
-	/* No anchor has been checked yet, but parts that can no longer be judged must not stay
+		a->judges |= self_test_has_enough_anchors(part, a->anchor, a->n);
+	/* No anchor has been checked yet, but parts that can no longer be tested must not stay
 	 * failed. */
 	if (self_test_round(&a->state, a->anchor, a->n, now_ms))
 		a->hooks.changed(a->hooks.arg);
@@ -193,7 +193,7 @@ void anchors_set(struct anchors *a, const struct list *conf)
 	plan(a);
 }
 
-bool anchors_judge(const struct anchors *a)
+bool anchors_suffice(const struct anchors *a)
 {
 	return a->judges;
 }

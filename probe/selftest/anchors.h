@@ -15,7 +15,7 @@
 struct anchors;
 
 struct anchors_hooks {
-	/* Delivers a result, whose content the callee takes. If SPOILT is not negative, that part
+	/* Delivers a result, whose content the callee owns. If SPOILT is not negative, that part
 	 * of the self-test has failed and the result is no vote. */
 	void (*judged)(void *arg, struct result *take, int64_t ended_at_ms, int spoilt);
 	/* Whether this machine worked normally while the check of RESULT ran, so that its result
@@ -31,15 +31,15 @@ struct anchors *anchors_new(
 	struct loop *loop, struct engine *engine, const struct anchors_hooks *hooks);
 void anchors_free(struct anchors *a); /* waiting results are lost, so anchors_flush() comes first */
 /* Replaces the anchors by those of CONF, a list of struct anchor, and starts from the beginning.
- * Rounds are made only if there are enough anchors to judge by. */
+ * Rounds are made only if there are enough anchors for a self-test. */
 void anchors_set(struct anchors *a, const struct list *conf);
-/* Takes the result of a check of JOB that ended at ENDED_AT_MS. It is delivered at once, or after a
+/* Takes ownership of the result of a check of JOB that ended at ENDED_AT_MS. It is delivered at once, or after a
  * round. */
-void anchors_take(struct anchors *a, struct job *job, struct result *take, int64_t ended_at_ms);
-/* Delivers all waiting results, judged by the last round. */
+void anchors_submit(struct anchors *a, struct job *job, struct result *take, int64_t ended_at_ms);
+/* Delivers all waiting results, evaluated by the last round. */
 void anchors_flush(struct anchors *a);
-/* Whether there are enough anchors to judge by. */
-bool anchors_judge(const struct anchors *a);
+/* Whether there are enough anchors for a self-test. */
+bool anchors_suffice(const struct anchors *a);
 const struct self_test_state *anchors_state(const struct anchors *a);
 
 #endif

@@ -114,7 +114,7 @@ static bool is_cut_off(const struct connectivity *l, int reason, const char *add
 static bool could_explain(
 	const struct connectivity *l, const struct monitor *m, const struct result *r)
 {
-	/* The resolver guard has judged failed look-ups. */
+	/* Failed look-ups are left to the resolver guard. */
 	if (!l->proven || r->verdict != VERDICT_DOWN || self_test_suspects_resolver(m, r))
 		return false;
 	const struct list *parts = r->addresses.n > 0 ? &r->addresses : &r->families;

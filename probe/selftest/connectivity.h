@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Judges by control queries (control_query.h) whether this probe's line to the Internet works. Pure.
+ * Determines by control queries (control_query.h) whether this probe's connection to the Internet (its line) works. Pure.
  *
  * A result is no vote if and only if
  *

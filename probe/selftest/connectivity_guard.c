@@ -125,7 +125,7 @@ static void release_cb(void *arg, struct job *job, struct result *take, int64_t 
 	g->hooks.judged(g->hooks.arg, job, take, ended_at_ms, discards ? FAULT : NULL);
 }
 
-void connectivity_guard_take(
+void connectivity_guard_submit(
 	struct connectivity_guard *g, struct job *job, struct result *take, int64_t ended_at_ms)
 {
 	int64_t began_at_ms = ended_at_ms - take->duration_ms;

@@ -5,14 +5,14 @@
 
 #include "probe/engine/check.h"
 
-/* Beyond this number the oldest result is released at once, judged by the previous test. */
+/* Beyond this number the oldest result is released at once, evaluated by the previous test. */
 #define HELD_MAX 2000
 /* The time between two tests while results are held; less for monitors with short intervals. */
 #define HELD_GAP_MS 1000
 
 struct held_result;
 
-/* The callee takes the content of TAKE. */
+/* The callee takes ownership of the content of TAKE. */
 typedef void (*held_release_fn)(
 	void *arg, struct job *job, struct result *take, int64_t ended_at_ms);
 
@@ -21,10 +21,10 @@ struct held {
 	void *arg;
 	struct held_result *first;
 	int n;
-	int64_t gap_ms; /* the time between two tests that the held results can bear */
+	int64_t gap_ms; /* the longest time between two tests that the held results can wait */
 };
 
-/* Takes the content of TAKE, the result of a check of JOB that ended at ENDED_AT_MS. */
+/* Takes ownership of the content of TAKE, the result of a check of JOB that ended at ENDED_AT_MS. */
 void held_add(struct held *h, struct job *job, struct result *take, int64_t ended_at_ms);
 /* Releases the results whose checks had ended by UNTIL_MS. */
 void held_release(struct held *h, int64_t until_ms);

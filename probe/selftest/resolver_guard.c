@@ -11,7 +11,7 @@
 
 #define UNTESTED   "the lookup failed, and the probe could not test its own resolver"
 #define RECOVERING "the probe's own resolver is still recovering from a failure"
-/* A resolver's back-off grows with the length of the failure, and so does the time that it gets. */
+/* A resolver's back-off grows with the length of the failure, so the recovery time that it is granted grows too. */
 #define RECOVERY_MIN_MS 5000
 #define RECOVERY_MAX_MS 60000
 
@@ -78,7 +78,7 @@ static void release_cb(void *arg, struct job *job, struct result *take, int64_t 
 	g->judged(g->arg, job, take, ended_at_ms, fault);
 }
 
-static void plan(struct resolver_guard *g)
+static void schedule_query(struct resolver_guard *g)
 {
 	if (g->running || g->held.n == 0)
 		return;
@@ -112,10 +112,10 @@ static void outcome_cb(void *arg, const struct control_outcome *outcome)
 	g->tested = true;
 	g->running = false;
 	held_release(&g->held, g->query.began_at_ms);
-	plan(g);
+	schedule_query(g);
 }
 
-void resolver_guard_take(
+void resolver_guard_submit(
 	struct resolver_guard *g, struct job *job, struct result *take, int64_t ended_at_ms)
 {
 	if (!self_test_suspects_resolver(job->monitor, take)) {
@@ -123,7 +123,7 @@ void resolver_guard_take(
 		return;
 	}
 	held_add(&g->held, job, take, ended_at_ms);
-	plan(g);
+	schedule_query(g);
 }
 
 void resolver_guard_flush(struct resolver_guard *g)

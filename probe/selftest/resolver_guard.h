@@ -15,7 +15,7 @@
 
 struct resolver_guard;
 
-/* Delivers a result, whose content the callee takes. FAULT, unless NULL, says how the resolver
+/* Delivers a result, whose content the callee owns. FAULT, unless NULL, says how the resolver
  * failed: the result is no vote then. */
 typedef void (*resolver_guard_fn)(
 	void *arg, struct job *job, struct result *take, int64_t ended_at_ms, const char *fault);
@@ -24,8 +24,8 @@ typedef void (*resolver_guard_fn)(
 struct resolver_guard *resolver_guard_new(
 	struct loop *loop, struct resolver *resolver, resolver_guard_fn judged, void *arg);
 void resolver_guard_free(struct resolver_guard *g); /* held results are lost */
-/* Takes the result of a check of JOB. It is delivered at once, or after a control query. */
-void resolver_guard_take(
+/* Takes ownership of the result of a check of JOB. It is delivered at once, or after a control query. */
+void resolver_guard_submit(
 	struct resolver_guard *g, struct job *job, struct result *take, int64_t ended_at_ms);
 /* Delivers all held results now, as no votes: nothing has shown that the resolver works. */
 void resolver_guard_flush(struct resolver_guard *g);

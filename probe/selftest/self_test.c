@@ -10,13 +10,13 @@ const char *const self_part_names[] = {"IPv4", "IPv6", "resolver"};
 
 /* ---- one anchor */
 
-static bool is_of_dns(const struct result *r)
+static bool has_dns_reason(const struct result *r)
 {
 	return strncmp(reason_code((enum reason)r->reason), "dns.", 4) == 0;
 }
 
 /* Whether the look-up failed for a reason other than the name itself. */
-static bool is_of_resolver(const struct result *r)
+static bool is_resolver_failure(const struct result *r)
 {
 	switch (r->reason) {
 	case REASON_DNS_TIMEOUT:
@@ -30,11 +30,11 @@ static bool is_of_resolver(const struct result *r)
 	}
 }
 
-enum seen self_test_see(const struct result *r, bool is_name)
+enum seen self_test_classify(const struct result *r, bool is_name)
 {
 	if (r->verdict == VERDICT_UP || r->verdict == VERDICT_WARNING)
 		return SEEN_ANSWER;
-	if (is_name && is_of_resolver(r))
+	if (is_name && is_resolver_failure(r))
 		return SEEN_NO_NAME;
 	if (r->verdict == VERDICT_DOWN || r->reason == REASON_INTERNAL_NETWORK)
 		return SEEN_SILENCE;
@@ -84,20 +84,20 @@ static int count_names(const struct seen_anchor *anchor, int n, bool unknown_onl
 	return names;
 }
 
-bool self_test_judges(int part, const struct seen_anchor *anchor, int n)
+bool self_test_has_enough_anchors(int part, const struct seen_anchor *anchor, int n)
 {
 	return part == SELF_TEST_RESOLVER ? count_names(anchor, n, false) >= NAMES_MIN
 					  : count_family(part, anchor, n).anchors >= ANCHORS_MIN;
 }
 
 /* Judges FAMILY by its anchors. SELF_NOT_JUDGED: too few of them were checked in this round. */
-static enum self_test judge_family(
+static enum self_test evaluate_family(
 	int family, const struct seen_anchor *anchor, int n, struct self_part *out)
 {
 	struct count c = count_family(family, anchor, n);
 	bool excused = c.addresses_answer > 0 && two_thirds(c.addresses_answer, c.addresses_seen);
 	int asked = c.answer + c.silence + c.no_name;
-	/* Enough have answered, so the others cannot change it. */
+	/* Enough have responded, so the others cannot change the outcome. */
 	bool decided = two_thirds(c.answer, c.anchors);
 	if (asked < ANCHORS_MIN && !decided)
 		return SELF_NOT_JUDGED;
@@ -108,7 +108,8 @@ static enum self_test judge_family(
 	return two_thirds(c.answer, excused ? asked - c.no_name : asked) ? SELF_OK : SELF_FAILED;
 }
 
-static enum self_test judge_resolver(const struct seen_anchor *anchor, int n, struct self_part *out)
+static enum self_test evaluate_resolver(
+	const struct seen_anchor *anchor, int n, struct self_part *out)
 {
 	int found = 0;
 	for (int i = 0; i < n; i++)
@@ -122,11 +123,11 @@ static enum self_test judge_resolver(const struct seen_anchor *anchor, int n, st
 	return found ? SELF_OK : SELF_FAILED;
 }
 
-static enum self_test judge(
+static enum self_test evaluate_part(
 	int part, const struct seen_anchor *anchor, int n, struct self_part *out)
 {
-	return part == SELF_TEST_RESOLVER ? judge_resolver(anchor, n, out)
-					  : judge_family(part, anchor, n, out);
+	return part == SELF_TEST_RESOLVER ? evaluate_resolver(anchor, n, out)
+					  : evaluate_family(part, anchor, n, out);
 }
 
 /* ---- a round */
@@ -136,9 +137,9 @@ bool self_test_decided(const struct seen_anchor *anchor, int n)
 	for (int part = 0; part < SELF_TEST_PARTS; part++) {
 		struct self_part ignored;
 		struct count c = count_family(part, anchor, n);
-		if (!self_test_judges(part, anchor, n))
+		if (!self_test_has_enough_anchors(part, anchor, n))
 			continue;
-		if (part == SELF_TEST_RESOLVER ? judge_resolver(anchor, n, &ignored) != SELF_OK
+		if (part == SELF_TEST_RESOLVER ? evaluate_resolver(anchor, n, &ignored) != SELF_OK
 					       : !two_thirds(c.answer, c.anchors))
 			return false;
 	}
@@ -162,16 +163,16 @@ bool self_test_round(
 	bool changed = false;
 	for (int part = 0; part < SELF_TEST_PARTS; part++) {
 		struct self_part *p = &s->part[part];
-		bool judges = self_test_judges(part, anchor, n);
-		enum self_test now = judges ? judge(part, anchor, n, p) : SELF_NOT_JUDGED;
+		bool judges = self_test_has_enough_anchors(part, anchor, n);
+		enum self_test now = judges ? evaluate_part(part, anchor, n, p) : SELF_NOT_JUDGED;
 		if (judges && now == SELF_NOT_JUDGED)
-			continue; /* this round says nothing, so the state stays */
+			continue; /* this round is inconclusive, so the state stays */
 		changed |= update(p, now, began_at_ms);
 	}
 	return changed;
 }
 
-enum self_test self_test_sum(const struct self_test_state *s)
+enum self_test self_test_worst(const struct self_test_state *s)
 {
 	enum self_test worst = SELF_NOT_JUDGED;
 	for (int part = 0; part < SELF_TEST_PARTS; part++)
@@ -196,10 +197,11 @@ static int part_of(const char *address, int family)
 	return family == FAMILY_IPV6 ? SELF_TEST_IPV6 : family == FAMILY_IPV4 ? SELF_TEST_IPV4 : -1;
 }
 
-/* The part that spoils a result of both families; -1: the result counts. Both halves have to be
+/* The part that invalidates a result of both families; -1: the result counts. Both halves have to be
  * trusted, except when the check failed over a family whose self-test is ok: that alone makes the
  * whole down. */
-static int spoilt_half(const struct self_test_state *s, const struct result *r, int64_t began_at_ms)
+static int failed_part_of_families(
+	const struct self_test_state *s, const struct result *r, int64_t began_at_ms)
 {
 	int spoilt = -1;
 	const struct family_finding *half = r->families.item;
@@ -216,7 +218,7 @@ static int spoilt_half(const struct self_test_state *s, const struct result *r, 
 }
 
 /* The same for a result of every address. Each address affects the vote, so all have to be trusted. */
-static int spoilt_address(
+static int failed_part_of_addresses(
 	const struct self_test_state *s, const struct result *r, int64_t began_at_ms)
 {
 	const struct family_finding *each = r->addresses.item;
@@ -228,9 +230,8 @@ static int spoilt_address(
 	return -1;
 }
 
-/* The address family that a check of M uses, if the monitor says so by its settings or by an
- * address as target. */
-static int family_asked(const struct monitor *m)
+/* The address family that a check of M uses, if its settings or an IP address as target determine it. */
+static int configured_family(const struct monitor *m)
 {
 	char host[MONITOR_HOST_SIZE];
 	int port;
@@ -240,9 +241,9 @@ static int family_asked(const struct monitor *m)
 	return (int)address_family_of(host);
 }
 
-/* The part that spoils a result without any connection, where both families were possible. It is
- * spoiled only when both have failed. */
-static int spoilt_any(const struct self_test_state *s, int64_t began_at_ms)
+/* The part that invalidates a result without any connection, where both families were possible.
+ * That needs both to have failed. */
+static int failed_part_of_any_family(const struct self_test_state *s, int64_t began_at_ms)
 {
 	bool v4 = is_trusted(s, SELF_TEST_IPV4, began_at_ms);
 	bool v6 = is_trusted(s, SELF_TEST_IPV6, began_at_ms);
@@ -253,30 +254,30 @@ static int spoilt_any(const struct self_test_state *s, int64_t began_at_ms)
 	return !v6 && (!v4 || only_v6) ? SELF_TEST_IPV6 : -1;
 }
 
-/* Whether R speaks of this machine's resolver, not of a name server that the monitor itself names. */
-static bool is_of_our_resolver(const struct monitor *m, const struct result *r)
+/* Whether R concerns this machine's resolver, and not a name server that the monitor itself names. */
+static bool concerns_own_resolver(const struct monitor *m, const struct result *r)
 {
-	return is_of_dns(r) && !(m->request->server && r->address);
+	return has_dns_reason(r) && !(m->request->server && r->address);
 }
 
 bool self_test_suspects_resolver(const struct monitor *m, const struct result *r)
 {
-	return r->verdict != VERDICT_NONE && is_of_our_resolver(m, r) && is_of_resolver(r);
+	return r->verdict != VERDICT_NONE && concerns_own_resolver(m, r) && is_resolver_failure(r);
 }
 
-int self_test_spoils(const struct self_test_state *s, const struct monitor *m,
+int self_test_invalidating_part(const struct self_test_state *s, const struct monitor *m,
 	const struct result *r, int64_t began_at_ms)
 {
 	if (r->verdict == VERDICT_NONE)
 		return -1;
-	if (is_of_our_resolver(m, r) && !is_trusted(s, SELF_TEST_RESOLVER, began_at_ms))
+	if (concerns_own_resolver(m, r) && !is_trusted(s, SELF_TEST_RESOLVER, began_at_ms))
 		return SELF_TEST_RESOLVER;
 	if (r->addresses.n)
-		return spoilt_address(s, r, began_at_ms);
+		return failed_part_of_addresses(s, r, began_at_ms);
 	if (r->families.n)
-		return spoilt_half(s, r, began_at_ms);
-	int part = part_of(r->address, r->address == NULL ? family_asked(m) : FAMILY_AUTO);
+		return failed_part_of_families(s, r, began_at_ms);
+	int part = part_of(r->address, r->address == NULL ? configured_family(m) : FAMILY_AUTO);
 	if (part == -1)
-		return spoilt_any(s, began_at_ms);
+		return failed_part_of_any_family(s, began_at_ms);
 	return is_trusted(s, part, began_at_ms) ? -1 : part;
 }

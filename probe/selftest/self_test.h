@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Judges by the anchors whether this probe's own network works. Pure functions, without any I/O.
+ * Determines from the anchors whether this probe's own network works. Pure functions, without any I/O.
  *
  * Each address family is judged by its own anchors. With three of them or more it fails when fewer
  * than two thirds respond. With fewer it is not judged, so that a single anchor cannot stop the
@@ -57,21 +57,21 @@ struct self_test_state {
 extern const char *const self_part_names[]; /* IPv4 IPv6 resolver */
 
 /* Classifies R, the result of an anchor's check. IS_NAME: the anchor's host is a name. */
-enum seen self_test_see(const struct result *r, bool is_name);
+enum seen self_test_classify(const struct result *r, bool is_name);
 /* Whether N anchors are enough to judge PART. */
-bool self_test_judges(int part, const struct seen_anchor *anchor, int n);
+bool self_test_has_enough_anchors(int part, const struct seen_anchor *anchor, int n);
 /* Whether every judged part is healthy, whatever the missing anchors of this round will show. */
 bool self_test_decided(const struct seen_anchor *anchor, int n);
 /* Judges the round that began at BEGAN_AT_MS. Returns whether the state of any part has changed. */
 bool self_test_round(
 	struct self_test_state *s, const struct seen_anchor *anchor, int n, int64_t began_at_ms);
 /* The worst state of all parts. */
-enum self_test self_test_sum(const struct self_test_state *s);
+enum self_test self_test_worst(const struct self_test_state *s);
 /* Whether R, the result of a check of M, is a vote that a fault of this probe's resolver could explain. */
 bool self_test_suspects_resolver(const struct monitor *m, const struct result *r);
 /* Returns the failed part that invalidates R as a vote, or -1 if R counts. R is the result of a
  * check of M that began at BEGAN_AT_MS. */
-int self_test_spoils(const struct self_test_state *s, const struct monitor *m,
+int self_test_invalidating_part(const struct self_test_state *s, const struct monitor *m,
 	const struct result *r, int64_t began_at_ms);
 
 #endif

@@ -19,7 +19,7 @@ struct entry {
 	int64_t kept_at_ms;
 	struct certificate facts;
 	struct crl_question question;
-	size_t place; /* in the array */
+	size_t index; /* its index in cert_cache.entry */
 	size_t bytes;
 };
 
@@ -42,28 +42,28 @@ struct cert_cache *cert_cache_new(int64_t lifetime_ms)
 	return cache;
 }
 
-static void forget(struct cert_cache *cache, struct entry *e)
+static void evict(struct cert_cache *cache, struct entry *e)
 {
 	struct entry *last = cache->entry[--cache->n];
-	cache->entry[e->place] = last;
-	last->place = e->place;
+	cache->entry[e->index] = last;
+	last->index = e->index;
 	cache->bytes -= e->bytes;
 	HASH_DEL(cache->table, e);
 	cert_facts_clear(&e->facts);
 	free(e);
 }
 
-void cert_cache_forget(struct cert_cache *cache)
+void cert_cache_flush(struct cert_cache *cache)
 {
 	while (cache->n > 0)
-		forget(cache, cache->entry[cache->n - 1]);
+		evict(cache, cache->entry[cache->n - 1]);
 }
 
 void cert_cache_free(struct cert_cache *cache)
 {
 	if (cache == NULL)
 		return;
-	cert_cache_forget(cache);
+	cert_cache_flush(cache);
 	EVP_MD_CTX_free(cache->hash);
 	EVP_MD_free(cache->sha256);
 	free(cache);
@@ -73,7 +73,7 @@ void cert_cache_set_lifetime(struct cert_cache *cache, int64_t lifetime_ms)
 {
 	cache->lifetime_ms = lifetime_ms < CERT_CACHE_MAX_MS ? lifetime_ms : CERT_CACHE_MAX_MS;
 	if (cache->lifetime_ms <= 0)
-		cert_cache_forget(cache);
+		cert_cache_flush(cache);
 }
 
 size_t cert_cache_count(const struct cert_cache *cache)
@@ -83,7 +83,7 @@ size_t cert_cache_count(const struct cert_cache *cache)
 
 /* ---- keys */
 
-/* With its length, so that no two lists of parts are the same bytes. */
+/* Hashes DATA with its length, so that different lists of parts never give the same input. */
 static bool add(struct cert_cache *cache, const void *data, size_t n_bytes)
 {
 	uint64_t n = n_bytes;
@@ -149,7 +149,7 @@ const struct certificate *cert_cache_find(
 	if (now_ms - e->kept_at_ms < cache->lifetime_ms && now_wall_ms >= e->dates.from_wall_ms &&
 		now_wall_ms < e->dates.until_wall_ms)
 		return &e->facts;
-	forget(cache, e);
+	evict(cache, e);
 	return NULL;
 }
 
@@ -160,16 +160,16 @@ struct crl_question *cert_cache_question(struct cert_cache *cache, const struct 
 	return &e->question;
 }
 
-void cert_cache_keep(struct cert_cache *cache, const struct cert_key *key,
+void cert_cache_store(struct cert_cache *cache, const struct cert_key *key,
 	const struct cert_dates *dates, const struct certificate *facts, int64_t now_ms)
 {
 	struct entry *e = find(cache, key);
 	if (e != NULL)
-		forget(cache, e);
+		evict(cache, e);
 	size_t bytes = sizeof(*e) + cert_facts_bytes(facts);
 	while (cache->n == CERT_CACHE_MAX ||
 		(cache->n > 0 && cache->bytes + bytes > CERT_CACHE_BYTES))
-		forget(cache, cache->entry[rand_below(cache->n)]);
+		evict(cache, cache->entry[rand_below(cache->n)]);
 	e = mem_alloc(sizeof(*e));
 	e->bytes = bytes;
 	cache->bytes += bytes;
@@ -177,7 +177,7 @@ void cert_cache_keep(struct cert_cache *cache, const struct cert_key *key,
 	e->dates = *dates;
 	e->kept_at_ms = now_ms;
 	cert_facts_copy(facts, &e->facts);
-	e->place = cache->n;
+	e->index = cache->n;
 	cache->entry[cache->n++] = e;
 	HASH_ADD(hh, cache->table, key, sizeof(e->key), e);
 }

@@ -25,7 +25,7 @@ struct cert_cache *cert_cache_new(int64_t lifetime_ms);
 void cert_cache_free(struct cert_cache *cache);
 void cert_cache_set_lifetime(struct cert_cache *cache, int64_t lifetime_ms);
 /* Empties the cache, because the trusted certificates have changed. */
-void cert_cache_forget(struct cert_cache *cache);
+void cert_cache_flush(struct cert_cache *cache);
 size_t cert_cache_count(const struct cert_cache *cache);
 
 /* Computes the cache key of CHAIN for HOST. Returns 0, or -1 if the cache is disabled or there
@@ -42,8 +42,8 @@ const struct certificate *cert_cache_find(
 	struct cert_cache *cache, const struct cert_key *key, int64_t now_ms, int64_t now_wall_ms);
 /* Returns the revocation query of the chain that was just found or stored under KEY. */
 struct crl_question *cert_cache_question(struct cert_cache *cache, const struct cert_key *key);
-/* FACTS are copied. */
-void cert_cache_keep(struct cert_cache *cache, const struct cert_key *key,
+/* Stores a successful verification under KEY. FACTS are copied. */
+void cert_cache_store(struct cert_cache *cache, const struct cert_key *key,
 	const struct cert_dates *dates, const struct certificate *facts, int64_t now_ms);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What a certificate says. Foreign bytes: texts are cut, numbers bounded, nothing is believed. */
+/* Extracts the details of a certificate. It is untrusted input: texts are truncated, and numbers bounded. */
 #include "probe/tls/certs_internal.h"
 
 #include "proto/base/mem.h"
@@ -23,7 +23,7 @@ char *cert_name_text(const X509_NAME *name, size_t max_bytes)
 {
 	BIO *bio = BIO_new(BIO_s_mem());
 	ensure(bio != NULL);
-	/* RFC 2253 without its reversal, so that it reads as people write it; UTF-8 */
+	/* RFC 2253, but in the usual order instead of reversed; UTF-8 */
 	X509_NAME_print_ex(bio, name, 0, XN_FLAG_ONELINE & ~ASN1_STRFLGS_ESC_MSB & ~XN_FLAG_SPC_EQ);
 	char *data;
 	long n = BIO_get_mem_data(bio, &data);
@@ -48,7 +48,7 @@ static bool add_name(char *out, const char *text)
 	return true;
 }
 
-/* Returns whether there was room. Names of other kinds, and broken ones, need none. */
+/* Returns whether there was room. Names of other kinds, and malformed ones, are skipped. */
 static bool add_general_name(char *out, const GENERAL_NAME *name)
 {
 	char text[256];
@@ -136,7 +136,7 @@ static void add_key(X509 *leaf, struct certificate *out)
 		out->key_bits = EVP_PKEY_get_bits(key);
 	} else if (X509_PUBKEY_get0_param(&oid, NULL, NULL, NULL, X509_get_X509_PUBKEY(leaf)) ==
 		   1) {
-		out->key_type = oid_text(oid); /* of a kind that is not known here, or broken */
+		out->key_type = oid_text(oid); /* an unknown or malformed key */
 		out->key_type[strlen(out->key_type) > 32 ? 32 : strlen(out->key_type)] = '\0';
 	}
 }
@@ -150,7 +150,7 @@ static void add_signature(const X509 *leaf, struct certificate *out)
 	out->signature = oid_text(oid);
 }
 
-/* ---- all of it */
+/* ---- the whole certificate */
 
 static void add_chain(STACK_OF(X509) * sent, struct certificate *out)
 {
@@ -216,7 +216,8 @@ void cert_facts_copy(const struct certificate *from, struct certificate *to)
 
 static size_t text_bytes(const char *text)
 {
-	return text != NULL ? (strlen(text) + 1 + 8 + 15) / 16 * 16 : 0; /* malloc's own included */
+	return text != NULL ? (strlen(text) + 1 + 8 + 15) / 16 * 16
+			    : 0; /* with malloc's overhead */
 }
 
 size_t cert_facts_bytes(const struct certificate *facts)

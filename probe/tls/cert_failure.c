@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Why a handshake failed, when it was not the certificate: by the alerts that were exchanged and
+/* Explains a handshake failure that the certificate did not cause, from the exchanged alerts and
  * OpenSSL's error. */
 #include "probe/tls/certs_internal.h"
 
@@ -16,8 +16,8 @@
 
 #define RECORD_LAYER_FAILURE 313 /* SSL_R_RECORD_LAYER_FAILURE, which OpenSSL 3.0 lacks */
 
-/* What a server that wants to see a client's certificate says when it gets none, or a wrong one;
- * only the last one says just that. */
+/* The alerts that a server may send when a client certificate is missing or wrong. Only the last
+ * one has no other meaning. */
 static bool may_mean_client_certificate(int alert)
 {
 	switch (alert) {
@@ -106,7 +106,7 @@ enum reason cert_check_failure(
 	const char *words = ERR_reason_error_string(error);
 	const char *alert = check->alert_received == UNSET ? NULL
 			    : check->alert_received == TLS13_AD_CERTIFICATE_REQUIRED
-				    ? "certificate required" /* OpenSSL 3.0 has no words for it */
+				    ? "certificate required" /* OpenSSL 3.0 has no text for it */
 				    : SSL_alert_desc_string_long(check->alert_received);
 	char note[CERT_IDENTITY_NOTE_SIZE] = "";
 	if (check->identity_until_wall_ms != 0)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Whether a chain holds, and everything that is wrong with it: OpenSSL is made to go on after an
- * error, and the errors are sorted into what a person can do something about.
+ * Verifies a chain and collects all of its flaws: OpenSSL is made to continue after an error,
+ * and the errors are grouped by what an operator can do about them.
  */
 #include "probe/tls/certs_internal.h"
 
@@ -18,12 +18,12 @@
 #include <string.h>
 
 #define DEPTH_MAX     10   /* intermediates; public chains have one to three */
-#define KEY_BYTES_MAX 1100 /* encoded: RSA of 8,192 bits; a signature by 16,384 takes 8 ms */
-#define SECURITY_BITS 112  /* RSA 2048, SHA-224: what OpenSSL's security level 2 wants, too */
+#define KEY_BYTES_MAX 1100 /* encoded: RSA of 8,192 bits; verifying with 16,384 bits takes 8 ms */
+#define SECURITY_BITS 112  /* RSA 2048, SHA-224: as OpenSSL's security level 2 requires */
 #define NAME_SHOWN    90   /* bytes of a name within a sentence */
 
-/* In the order in which they are said, and the first is the reason: who vouches for a certificate
- * comes before what it says, since a self-signed one's dates mean nothing. */
+/* In the order in which they are reported; the first becomes the reason. The issuer comes before
+ * the content, since the dates of a self-signed certificate mean nothing. */
 enum flaw {
 	SELF_SIGNED,
 	UNKNOWN_ISSUER,
@@ -46,7 +46,7 @@ static const enum reason reasons[N_FLAWS] = {
 	[OTHER] = REASON_TLS_UNTRUSTED,
 };
 
-/* Each as it goes on after "the certificate": "expired on 2026-11-20"; "": it has not this one. */
+/* The text of each flaw, which continues "the certificate": "expired on 2026-11-20". Empty: the chain does not have this flaw. */
 struct flaws {
 	char text[N_FLAWS][2 * NAME_SHOWN + 60];
 };
@@ -61,7 +61,7 @@ static PRINTF_LIKE(3, 4) void add(struct flaws *f, enum flaw which, const char *
 	va_end(args);
 }
 
-/* The name stands between BEFORE and AFTER. */
+/* Adds a flaw whose text is BEFORE, NAME and AFTER. */
 static void add_name(struct flaws *f, enum flaw which, const char *before, const X509_NAME *name,
 	const char *after)
 {
@@ -84,7 +84,7 @@ static void add_date(struct flaws *f, enum flaw which, const X509 *x, int depth)
 	date_text(which == EXPIRED ? X509_get0_notAfter(x) : X509_get0_notBefore(x), day);
 	const char *verb = which == EXPIRED ? "expired on" : "is valid from";
 	const char *only = which == EXPIRED ? "" : " only";
-	if (depth == 0) { /* OpenSSL comes to it last */
+	if (depth == 0) { /* OpenSSL reports the leaf last */
 		f->text[which][0] = '\0';
 		add(f, which, "%s %s%s", verb, day, only);
 		return;
@@ -94,9 +94,9 @@ static void add_date(struct flaws *f, enum flaw which, const X509 *x, int depth)
 	free(name);
 }
 
-/* Where the certificate of its issuer can be had: publicly trusted CAs write it into what they
- * issue, so that one which is alone was meant to come with an intermediate. */
-static bool tells_issuer(X509 *x)
+/* Whether X has a URL for its issuer's certificate. Public CAs add one, so such a certificate,
+ * if sent alone, lacks its intermediate. */
+static bool has_issuer_url(X509 *x)
 {
 	bool found = false;
 	AUTHORITY_INFO_ACCESS *aia = X509_get_ext_d2i(x, NID_info_access, NULL, NULL);
@@ -110,25 +110,26 @@ static bool tells_issuer(X509 *x)
 static void add_issuer(struct flaws *f, X509 *x, int depth)
 {
 	const X509_NAME *issuer = X509_get_issuer_name(x);
-	if (depth == 0 && tells_issuer(x))
+	if (depth == 0 && has_issuer_url(x))
 		add_name(f, INCOMPLETE, "is sent without the certificate of its issuer: ", issuer,
 			"");
 	else if (depth == 0)
 		add_name(f, UNKNOWN_ISSUER, "is issued by ", issuer, ", which is not trusted");
-	else if (tells_issuer(x) && X509_self_signed(x, 0) != 1) /* it may name a root, too */
+	else if (has_issuer_url(x) &&
+		 X509_self_signed(x, 0) != 1) /* the URL may be that of a root, too */
 		add_name(f, UNKNOWN_ISSUER, "leads to ", issuer,
 			", which is not trusted, or is an intermediate that the server omits");
 	else
 		add_name(f, UNKNOWN_ISSUER, "leads to ", issuer, ", which is not trusted");
 }
 
-static bool issuer_is_noted(const struct flaws *f)
+static bool has_issuer_flaw(const struct flaws *f)
 {
 	return f->text[SELF_SIGNED][0] != '\0' || f->text[UNKNOWN_ISSUER][0] != '\0' ||
 	       f->text[INCOMPLETE][0] != '\0';
 }
 
-static void note(struct flaws *f, int error, X509 *x, int depth)
+static void record_error(struct flaws *f, int error, X509 *x, int depth)
 {
 	switch (error) {
 	case X509_V_ERR_CERT_HAS_EXPIRED:
@@ -145,12 +146,12 @@ static void note(struct flaws *f, int error, X509 *x, int depth)
 	case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
 		add_issuer(f, x, depth);
 		break;
-	case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE: /* follow from those */
+	case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE: /* consequences of those above */
 	case X509_V_ERR_CERT_UNTRUSTED:
-		if (!issuer_is_noted(f))
+		if (!has_issuer_flaw(f))
 			add_issuer(f, x, depth);
 		break;
-	case X509_V_ERR_EE_KEY_TOO_SMALL: /* looked for in the whole chain below */
+	case X509_V_ERR_EE_KEY_TOO_SMALL: /* check_chain() tests the whole chain */
 	case X509_V_ERR_CA_KEY_TOO_SMALL:
 	case X509_V_ERR_CA_MD_TOO_WEAK:
 		break;
@@ -161,19 +162,20 @@ static void note(struct flaws *f, int error, X509 *x, int depth)
 
 static int index_of_flaws = -1; /* of ex data in an X509_STORE_CTX */
 
-/* The error is taken away: one that stays makes OpenSSL repeat it instead of saying the next. */
-static int note_cb(int ok, X509_STORE_CTX *ctx)
+/* Records the error and clears it. Otherwise OpenSSL would repeat it instead of reporting the next one. */
+static int record_error_cb(int ok, X509_STORE_CTX *ctx)
 {
 	X509 *x = X509_STORE_CTX_get_current_cert(ctx);
 	if (ok == 0)
-		note(X509_STORE_CTX_get_ex_data(ctx, index_of_flaws), X509_STORE_CTX_get_error(ctx),
+		record_error(X509_STORE_CTX_get_ex_data(ctx, index_of_flaws),
+			X509_STORE_CTX_get_error(ctx),
 			x != NULL ? x : X509_STORE_CTX_get0_cert(ctx),
 			X509_STORE_CTX_get_error_depth(ctx));
 	X509_STORE_CTX_set_error(ctx, X509_V_OK);
 	return 1;
 }
 
-/* ---- what OpenSSL is not asked */
+/* ---- checks that are not left to OpenSSL */
 
 /* Whether X has the name HOST: among its alternative names or, if it has none, in its subject. */
 static bool has_name(X509 *x, const char *host, unsigned flags)
@@ -186,8 +188,8 @@ static bool has_name(X509 *x, const char *host, unsigned flags)
 	return n > 0 && X509_check_host(x, host, n, flags, NULL) == 1;
 }
 
-/* The subject is looked at in a certificate without anything else, because OpenSSL would go through
- * all alternative names again. */
+/* Tests the subject in an otherwise empty certificate, because OpenSSL would go through all
+ * alternative names again. */
 static bool has_name_in_subject(const X509 *leaf, const char *host)
 {
 	X509 *bare = X509_new();
@@ -222,9 +224,9 @@ static bool is_for_host(X509 *leaf, const char *host)
 	       has_wildcard_for_underscore(leaf, host);
 }
 
-/* A host name in the subject alone (its CN) counts for no browser, and must not for any client of HTTP: RFC
+/* Browsers ignore a host name that is only in the subject (CN), as every HTTP client must: RFC
  * 9110, section 4.3.4. */
-static void look_for_name(struct flaws *f, X509 *leaf, const char *host)
+static void check_host_name(struct flaws *f, X509 *leaf, const char *host)
 {
 	if (is_for_host(leaf, host))
 		return;
@@ -242,8 +244,8 @@ static void look_for_name(struct flaws *f, X509 *leaf, const char *host)
 	free(names);
 }
 
-/* The signature of what is trusted anyway says nothing. */
-static void look_for_weakness(struct flaws *f, X509 *x, int depth, bool anchor)
+/* Checks the key and the signature of X. The signature of a trust anchor does not matter. */
+static void check_strength(struct flaws *f, X509 *x, int depth, bool anchor)
 {
 	char what[64], *name;
 	int md = NID_undef, bits = 0;
@@ -267,15 +269,15 @@ static void look_for_weakness(struct flaws *f, X509 *x, int depth, bool anchor)
 	free(name);
 }
 
-static void look_at_chain(struct flaws *f, STACK_OF(X509) * chain, struct cert_dates *dates)
+static void check_chain(struct flaws *f, STACK_OF(X509) * chain, struct cert_dates *dates)
 {
 	int n = sk_X509_num(chain);
-	bool complete = !issuer_is_noted(f);
+	bool complete = !has_issuer_flaw(f);
 	*dates = (struct cert_dates){INT64_MIN, INT64_MAX, NULL};
 	for (int i = 0; i < n; i++) {
 		X509 *x = sk_X509_value(chain, i);
 		bool anchor = (complete && i == n - 1) || X509_self_signed(x, 0) == 1;
-		look_for_weakness(f, x, i, anchor);
+		check_strength(f, x, i, anchor);
 		int64_t from = cert_wall_ms(X509_get0_notBefore(x));
 		int64_t until = cert_wall_ms(X509_get0_notAfter(x));
 		dates->from_wall_ms = from > dates->from_wall_ms ? from : dates->from_wall_ms;
@@ -286,9 +288,9 @@ static void look_at_chain(struct flaws *f, STACK_OF(X509) * chain, struct cert_d
 	}
 }
 
-/* ---- the whole */
+/* ---- the verdict */
 
-static enum reason conclude(const struct flaws *f, char detail[RESULT_DETAIL_MAX_BYTES])
+static enum reason format_flaws(const struct flaws *f, char detail[RESULT_DETAIL_MAX_BYTES])
 {
 	enum reason reason = REASON_OK;
 	size_t n = 0;
@@ -312,9 +314,9 @@ static bool may_have_any_size(const EVP_PKEY *key)
 	return kind == EVP_PKEY_RSA || kind == EVP_PKEY_RSA_PSS || kind == EVP_PKEY_DSA;
 }
 
-/* What such a key signed is costly to verify, and verified before anybody asks whether it is
- * trusted. */
-static bool has_giant(X509_STORE_CTX *ctx)
+/* Whether the chain has an oversized key. Its signatures are costly to verify, which OpenSSL
+ * does before it checks trust. */
+static bool has_oversized_key(X509_STORE_CTX *ctx)
 {
 	STACK_OF(X509) *sent = X509_STORE_CTX_get0_untrusted(ctx);
 	for (int i = 0; i < sk_X509_num(sent); i++) {
@@ -336,18 +338,18 @@ enum reason cert_judge(X509_STORE_CTX *ctx, const char *host, int64_t now_wall_m
 	if (index_of_flaws == -1)
 		index_of_flaws = X509_STORE_CTX_get_ex_new_index(0, NULL, NULL, NULL, NULL);
 	X509_STORE_CTX_set_ex_data(ctx, index_of_flaws, &found);
-	X509_STORE_CTX_set_verify_cb(ctx, note_cb);
+	X509_STORE_CTX_set_verify_cb(ctx, record_error_cb);
 	X509_VERIFY_PARAM_set_time(param, (time_t)(now_wall_ms / 1000));
 	X509_VERIFY_PARAM_set_depth(param, DEPTH_MAX);
-	if (has_giant(ctx)) {
+	if (has_oversized_key(ctx)) {
 		add(&found, OTHER, "is not verified: a key of its chain is larger than 8192 bits");
 	} else if (X509_verify_cert(ctx) !=
-		   1) { /* not one of those that it was made to go on after */
+		   1) { /* an error that did not pass through the callback */
 		int error = X509_STORE_CTX_get_error(ctx);
-		note(&found, error != X509_V_OK ? error : X509_V_ERR_UNSPECIFIED, leaf, 0);
+		record_error(&found, error != X509_V_OK ? error : X509_V_ERR_UNSPECIFIED, leaf, 0);
 	}
-	look_for_name(&found, leaf, host);
-	look_at_chain(&found, X509_STORE_CTX_get0_chain(ctx), dates);
+	check_host_name(&found, leaf, host);
+	check_chain(&found, X509_STORE_CTX_get0_chain(ctx), dates);
 	ERR_clear_error();
-	return conclude(&found, detail);
+	return format_flaws(&found, detail);
 }

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * The OCSP response that a server sends along (RFC 6066, RFC 6960). It is believed when the
- * certificate's issuer, or a responder that this issuer named, has signed it, and while it is
- * current. Nobody is asked: revocation is learnt from what was sent or not at all.
- *
- * A certificate may demand that a response is sent along (RFC 7633, "must staple"). One that comes without is accepted all
- * the same: of the browsers only Firefox refuses it, and nginx sends none in the first handshakes after each
- * reload, so that the next try succeeds. Such a site is not down.
+ * Verifies the OCSP response that a server staples (RFC 6066, RFC 6960). It is trusted while it
+ * is current, if the certificate's issuer or its delegated responder has signed it. No responder
+ * is queried. A certificate may require a stapled response (RFC 7633, "must staple"), but is
+ * accepted without one: of the browsers only Firefox refuses it, and nginx sends none in the
+ * first handshakes after each reload, so that the next try succeeds. Such a site is not down.
  */
 #include "probe/tls/certs_internal.h"
 
@@ -17,9 +15,9 @@
 #include <openssl/x509v3.h>
 
 #define STAPLE_MAX_BYTES 65536
-#define LEEWAY_S         300 /* of the two clocks */
+#define LEEWAY_S         300 /* between the responder's clock and ours */
 
-/* Its reference is the caller's; NULL: neither sent nor trusted. */
+/* Returns a reference that the caller frees. NULL: the issuer was neither sent nor is it trusted. */
 static X509 *find_issuer(X509 *leaf, STACK_OF(X509) * sent, X509_STORE *store)
 {
 	X509 *found = NULL;

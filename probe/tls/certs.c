@@ -46,7 +46,7 @@ static void load(struct certs *certs)
 	X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
 	X509_STORE_free(certs->store);
 	certs->store = store;
-	cert_cache_forget(certs->cache);
+	cert_cache_flush(certs->cache);
 	log_debug("certs.loaded file=%s took_us=%lld", log_quote(certs->path),
 		(long long)(clock_now_us() - began_us));
 }
@@ -157,11 +157,11 @@ static void examine(struct cert_check *check, X509_STORE_CTX *ctx)
 		cert_chain_end(dates.first, &check->facts);
 	const STACK_OF(X509) *chain = X509_STORE_CTX_get0_chain(ctx);
 	if (sk_X509_num(chain) > 1)
-		crl_cache_ask(certs->crls, sk_X509_value(chain, 0), sk_X509_value(chain, 1),
-			clock_now_ms(), &check->crl);
+		crl_cache_make_question(certs->crls, sk_X509_value(chain, 0),
+			sk_X509_value(chain, 1), clock_now_ms(), &check->crl);
 	if (!check->keyed)
 		return;
-	cert_cache_keep(certs->cache, &check->key, &dates, &check->facts, clock_now_ms());
+	cert_cache_store(certs->cache, &check->key, &dates, &check->facts, clock_now_ms());
 	*cert_cache_question(certs->cache, &check->key) = check->crl;
 }
 
@@ -225,7 +225,7 @@ static void read_staple(struct cert_check *check, SSL *ssl, const unsigned char 
 	struct cert_dates dates = {INT64_MIN,
 		out->next_update_wall_ms != UNSET ? out->next_update_wall_ms : INT64_MAX, NULL};
 	facts.ocsp = *out;
-	cert_cache_keep(certs->cache, &key, &dates, &facts, clock_now_ms());
+	cert_cache_store(certs->cache, &key, &dates, &facts, clock_now_ms());
 }
 
 static void note_revoked(struct cert_check *check)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Between the files that deal with certificates: cert_facts.c, cert_judge.c, cert_staple.c, certs.c, and tls_*.c. */
+/* Shared by the files that deal with certificates: cert_facts.c, cert_judge.c, cert_staple.c, certs.c, and tls_*.c. */
 #ifndef QUORATE_PROBE_CERTS_INTERNAL_H
 #define QUORATE_PROBE_CERTS_INTERNAL_H
 
@@ -23,47 +23,45 @@ SSL_CTX **certs_shared_context(struct certs *certs, int oldest_version);
 enum reason cert_check_no_alpn(
 	const struct cert_check *check, char detail[RESULT_DETAIL_MAX_BYTES]);
 
-/* ---- cert_facts.c: what certificates say; nothing is believed, everything has a ceiling */
+/* ---- cert_facts.c: the details of certificates, which are untrusted and bounded */
 
-/* Fills OUT (CERTIFICATE_NONE before) from LEAF and what was SENT (leaf included; may be NULL), but
- * for the days, the staple and what belongs to the connection. */
+/* Fills OUT, which must be CERTIFICATE_NONE, from LEAF and the chain that was SENT (leaf
+ * included; may be NULL). The days, the staple and the details of the connection are not set. */
 void cert_facts(X509 *leaf, STACK_OF(X509) * sent, struct certificate *out);
 /* Adds to OUT when its verified chain ends. FIRST: the certificate of the chain that ends first. */
 void cert_chain_end(const X509 *first, struct certificate *out);
 /* A copy that owns its texts. */
 void cert_facts_copy(const struct certificate *from, struct certificate *to);
-/* What a copy takes of the heap, about. */
+/* The approximate heap size of a copy. */
 size_t cert_facts_bytes(const struct certificate *facts);
 void cert_facts_clear(struct certificate *facts);
 /* Whole days from NOW_WALL_MS until its chain ends, rounded down. */
 int64_t cert_days(const struct certificate *facts, int64_t now_wall_ms);
-/* UNSET when it is no time. */
+/* Returns UNSET if TIME is invalid. */
 int64_t cert_wall_ms(const ASN1_TIME *time);
-/* As people write it, UTF-8, at most MAX_BYTES. Owned by the caller. */
+/* Formats NAME as UTF-8 of at most MAX_BYTES. Owned by the caller. */
 char *cert_name_text(const X509_NAME *name, size_t max_bytes);
 
-/* The first of its alternative names, comma-separated. Owned by the caller. */
+/* As many of LEAF's alternative names as fit, comma-separated. Owned by the caller. */
 char *cert_names_text(const X509 *leaf);
 
-/* ---- cert_judge.c: whether they hold */
+/* ---- cert_judge.c: chain verification */
 
-/* How long what was found out stays true as far as dates are concerned: of all certificates from
- * the leaf to the trusted one. */
+/* The period in which all certificates from the leaf to the trusted one are valid. */
 struct cert_dates {
-	int64_t from_wall_ms, until_wall_ms; /* until: the first millisecond at which it is not */
-	const X509 *first;                   /* to end; borrowed from the verification */
+	int64_t from_wall_ms, until_wall_ms; /* until: exclusive */
+	const X509 *first; /* the first to expire; borrowed from the verification */
 };
 /*
  * Verifies the chain of CTX (made by libssl: purpose and depth are set) for HOST at NOW_WALL_MS.
- * REASON_OK with DATES, or the worst of what is wrong; DETAIL names all of it.
+ * Returns REASON_OK with DATES, or the worst flaw; DETAIL lists all flaws.
  */
 enum reason cert_judge(X509_STORE_CTX *ctx, const char *host, int64_t now_wall_ms,
 	struct cert_dates *dates, char detail[RESULT_DETAIL_MAX_BYTES]);
 
-/* ---- cert_staple.c: what the server sent along on revocation */
+/* ---- cert_staple.c: the stapled OCSP response */
 
-/* Fills OUT from the N_BYTES at DER, the response to whether LEAF, one of SENT, is revoked. STORE:
- * whose issuers are believed. */
+/* Fills OUT from the N_BYTES at DER, the response to whether LEAF, one of SENT, is revoked. STORE has the trusted certificates. */
 void cert_staple(const unsigned char *der, long n_bytes, X509 *leaf, STACK_OF(X509) * sent,
 	X509_STORE *store, struct ocsp_facts *out);
 

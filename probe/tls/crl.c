@@ -61,8 +61,9 @@ static X509_CRL *parse(const unsigned char *data, size_t n_bytes)
 	return list;
 }
 
-/* The issuing distribution point may narrow the scope, as that of a shard does. A serial number in such a list is revoked all
- * the same. */
+/* Whether LIST is neither a delta nor an indirect list, and has no unknown critical extension.
+ * The issuing distribution point may narrow the scope, as that of a shard does. A serial number
+ * in such a list is revoked all the same. */
 static bool is_plain(const X509_CRL *list)
 {
 	for (int i = 0; i < X509_CRL_get_ext_count(list); i++) {
@@ -92,7 +93,7 @@ static const char *problem_of(X509_CRL *list, X509 *issuer)
 	return is_plain(list) ? NULL : "it is a delta list, an indirect one, or of an unknown kind";
 }
 
-static void reduce(X509_CRL *list, struct crl *out)
+static void extract_serials(X509_CRL *list, struct crl *out)
 {
 	const STACK_OF(X509_REVOKED) *revoked = X509_CRL_get_REVOKED(list);
 	int64_t next_wall_ms = cert_wall_ms(X509_CRL_get0_nextUpdate(list));
@@ -116,7 +117,7 @@ const char *crl_read(const void *data, size_t n_bytes, X509 *issuer, struct crl 
 	X509_CRL *list = n_bytes > 0 ? parse(data, n_bytes) : NULL;
 	const char *why = list != NULL ? problem_of(list, issuer) : "it is not a revocation list";
 	if (why == NULL)
-		reduce(list, out);
+		extract_serials(list, out);
 	X509_CRL_free(list);
 	ERR_clear_error();
 	return why;

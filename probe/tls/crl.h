@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Parsing holds the loop, and takes several times the list's size of memory. */
+/* Parsing blocks the loop, and needs several times the list's size in memory. */
 #define CRL_MAX_BYTES     (4 << 20)
 #define CRL_URL_MAX_BYTES 512
 

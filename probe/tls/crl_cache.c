@@ -111,8 +111,8 @@ static void make_key(struct crl_source *s)
 	EVP_MD_CTX_free(hash);
 }
 
-void crl_cache_ask(struct crl_cache *cache, const X509 *leaf, const X509 *issuer, int64_t now_ms,
-	struct crl_question *out)
+void crl_cache_make_question(struct crl_cache *cache, const X509 *leaf, const X509 *issuer,
+	int64_t now_ms, struct crl_question *out)
 {
 	char *url = crl_url_of(leaf);
 	*out = (struct crl_question){0};
@@ -184,14 +184,14 @@ static const char *read_list(const struct crl_source *s, const void *data, size_
 		return "it is not yet valid";
 	if (out->next_update_wall_ms <= now_wall_ms - LEEWAY_MS)
 		return "it is out of date";
-	/* An old copy from a cache on the way must not take a revocation back. */
+	/* An old copy from a cache on the way must not undo a revocation. */
 	if (s->has_list && out->this_update_wall_ms < s->list.this_update_wall_ms)
 		return "it is older than the one before";
 	return NULL;
 }
 
-void crl_cache_take(struct crl_cache *cache, struct crl_source *s, const void *data, size_t n_bytes,
-	int64_t now_ms, int64_t now_wall_ms)
+void crl_cache_store(struct crl_cache *cache, struct crl_source *s, const void *data,
+	size_t n_bytes, int64_t now_ms, int64_t now_wall_ms)
 {
 	struct crl list;
 	const char *why = read_list(s, data, n_bytes, now_wall_ms, &list);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The bytes of a turn: a filter in front of the BIO that OpenSSL reads from. It keeps nothing back: what is not taken
- * stays in the socket, which is readable again in the next turn.
+ * The limit per turn is a filter in front of the BIO that OpenSSL reads from. It buffers
+ * nothing: unread bytes stay in the socket, which is readable again in the next turn.
  */
 #include "probe/tls/guard.h"
 
@@ -17,8 +17,8 @@ static BIO_METHOD *method;
 static int type;
 static int index_of_guard = -1; /* of ex data in an SSL_CTX */
 
-/* All that wait are looked at together, once. */
-static void look(struct tls_guard *guard)
+/* Samples the arrival time, once for all bytes that are waiting. */
+static void sample_arrival(struct tls_guard *guard)
 {
 	if (!guard->timed || guard->looked_at > 0)
 		return;
@@ -43,7 +43,7 @@ static int guard_read(BIO *bio, char *data, int n)
 		BIO_set_retry_read(bio);
 		return -1;
 	}
-	look(guard);
+	sample_arrival(guard);
 	int got = BIO_read(BIO_next(bio), data, n);
 	BIO_copy_next_retry(bio);
 	size_t read = got > 0 ? (size_t)got : 0;
@@ -87,7 +87,7 @@ void tls_guard_filter(SSL *ssl, struct tls_guard *guard)
 	BIO *from = SSL_get_rbio(ssl), *filter = BIO_new(method);
 	ensure(filter != NULL);
 	BIO_set_data(filter, guard);
-	BIO_up_ref(from); /* the connection lets go of its own */
+	BIO_up_ref(from); /* SSL_set0_rbio() drops the connection's reference */
 	BIO_push(filter, from);
 	SSL_set0_rbio(ssl, filter);
 }
@@ -110,17 +110,17 @@ static void on_info(const SSL *ssl, int where, int ret UNUSED)
 
 /*
  * The server chooses the group of a DHE key exchange: one of 8,192 bits takes a quarter of a second,
- * and it is looked at before anybody can refuse it. No browser offers DHE any more either.
+ * and OpenSSL checks it before any callback can refuse it. No browser offers DHE any more either.
  */
 typedef int (*security_fn)(const SSL *, const SSL_CTX *, int, int, int, void *, void *);
-static security_fn others; /* OpenSSL's own rules */
+static security_fn default_security_cb; /* OpenSSL's own rules */
 
-static int judge(
+static int refuse_dhe_cb(
 	const SSL *ssl, const SSL_CTX *ctx, int op, int bits, int nid, void *other, void *ex)
 {
 	if (op == SSL_SECOP_CIPHER_SUPPORTED && SSL_CIPHER_get_kx_nid(other) == NID_kx_dhe)
 		return 0;
-	return others(ssl, ctx, op, bits, nid, other, ex);
+	return default_security_cb(ssl, ctx, op, bits, nid, other, ex);
 }
 
 static void free_guard(void *ctx UNUSED, void *guard, CRYPTO_EX_DATA *all UNUSED, int index UNUSED,
@@ -139,12 +139,12 @@ void tls_guard_attach(SSL_CTX *ctx)
 	if (method == NULL) {
 		make_method();
 		index_of_guard = SSL_CTX_get_ex_new_index(0, NULL, NULL, NULL, free_guard);
-		others = SSL_CTX_get_security_callback(ctx);
+		default_security_cb = SSL_CTX_get_security_callback(ctx);
 	}
 	if (tls_guard_of(ctx) == NULL)
 		ensure(SSL_CTX_set_ex_data(
 			       ctx, index_of_guard, mem_alloc(sizeof(struct tls_guard))) == 1);
 	SSL_CTX_set_info_callback(ctx, on_info);
-	SSL_CTX_set_security_callback(ctx, judge);
+	SSL_CTX_set_security_callback(ctx, refuse_dhe_cb);
 	SSL_CTX_set_max_cert_list(ctx, TLS_CERTIFICATES_BYTES);
 }

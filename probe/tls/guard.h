@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * What a TLS server may cost. OpenSSL, and libcurl's HTTP/2 above it, read for as long as there is
- * something to read: a server that sends tickets, or frames that say nothing, faster than they are
- * skipped has the loop for itself, deadlines and all. And a group or a list of certificates can be
- * large enough for a second of arithmetic.
+ * Limits the processor time that a TLS server can consume. OpenSSL, and libcurl's HTTP/2 above
+ * it, read for as long as there is data: a server that sends tickets or empty frames faster than
+ * they are skipped would monopolize the loop, and no deadline would fire. And a DH group or a
+ * list of certificates can be large enough for a second of arithmetic.
  */
 #ifndef QUORATE_PROBE_TLS_GUARD_H
 #define QUORATE_PROBE_TLS_GUARD_H
@@ -13,25 +13,25 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define TLS_TURN_BYTES         16384  /* off the wire in one turn of the loop */
-#define TLS_CERTIFICATES_BYTES 102400 /* of all that a server sends, as in BoringSSL */
+#define TLS_TURN_BYTES         16384  /* read from the socket in one turn of the loop */
+#define TLS_CERTIFICATES_BYTES 102400 /* of all certificates that a server sends, as in BoringSSL */
 
 /* Zeroed at first. */
 struct tls_guard {
-	/* borrowed: another number with every turn; NULL: there is no limit */
+	/* borrowed: the loop's turn counter; NULL: there is no limit */
 	const uint64_t *turn;
 	uint64_t seen;
-	size_t taken;       /* in the turn SEEN */
-	size_t total;       /* in all turns */
-	bool ended;         /* the end of the stream was read */
-	bool timed;         /* it matters when bytes come: */
-	int fd;             /* from here; borrowed */
-	int64_t came_at_us; /* those that were read last, by the kernel's clock; 0: not known */
-	int64_t unread_us;  /* how long they had waited */
-	size_t looked_at;   /* bytes that came no later, and are not read yet */
+	size_t taken; /* bytes read in the turn SEEN */
+	size_t total; /* in all turns */
+	bool ended;   /* the end of the stream was read */
+	bool timed;   /* arrival times are measured */
+	int fd;       /* the socket, for arrival times; borrowed */
+	int64_t came_at_us; /* when the last bytes read had arrived, by the kernel's clock; 0: not known */
+	int64_t unread_us; /* how long they had waited */
+	size_t looked_at;  /* unread bytes that arrived no later than that */
 };
 
-/* Connections of CTX offer no DHE; and to them it is after TLS_TURN_BYTES in a turn as if nothing more had come yet.
+/* Connections of CTX offer no DHE, and their reads would block after TLS_TURN_BYTES in one turn.
  * CTX owns the guard, because libcurl may read from a connection after its transfer has ended. */
 void tls_guard_attach(SSL_CTX *ctx);
 /* Returns the guard that CTX owns; NULL: it has none. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A provider that passes the default provider's answers on: of decoders, kinds of keys and groups
- * only those that a TLS client offers or can meet. */
+/* A provider that forwards to the default provider, but lists only the decoders, key types and
+ * groups that a TLS client offers or can meet. */
 #include "probe/tls/openssl_trim.h"
 
 #include "proto/base/mem.h"
@@ -26,12 +26,12 @@ static OSSL_ALGORITHM decoders[KEPT_MAX + 1], key_kinds[KEPT_MAX + 1];
 static OSSL_PARAM *offered[KEPT_MAX]; /* groups */
 static size_t n_offered;
 
-/* Of certificates. */
+/* The key types of certificates. */
 static const char *const decoded[] = {"RSA", "RSA-PSS", "EC", "ED25519", "ED448", "DSA", NULL};
-/* Of handshakes, and what makes their secrets. */
+/* The key types of handshakes and of their key derivation. */
 static const char *const managed[] = {"RSA", "RSA-PSS", "EC", "ED25519", "ED448", "X25519", "X448",
 	"DH", "DSA", "HKDF", "TLS1-PRF", "HMAC", NULL};
-/* What OpenSSL's client offers when nobody says otherwise; the ffdhe ones follow. */
+/* The groups that OpenSSL's client offers by default, besides the ffdhe ones. */
 static const char *const groups[] = {"x25519", "secp256r1", "x448", "secp521r1", "secp384r1", NULL};
 
 static bool is_one_of(const char *const *names, const char *name, size_t n)
@@ -61,7 +61,7 @@ static int keep_group(const OSSL_PARAM *group, void *arg UNUSED)
 	return offered[n_offered++] != NULL;
 }
 
-/* FEATURES: what the properties have to hold. */
+/* Copies the algorithms of OPERATION that have one of NAMES and all FEATURES in their properties. Returns their number. */
 static size_t pick(
 	int operation, const char *const *names, const char *const *features, OSSL_ALGORITHM *out)
 {
@@ -69,7 +69,7 @@ static size_t pick(
 	size_t n = 0;
 	const OSSL_ALGORITHM *a = OSSL_PROVIDER_query_operation(base, operation, &no_cache);
 	for (; a != NULL && a->algorithm_names != NULL && n < KEPT_MAX; a++) {
-		/* other names of the same follow after a colon */
+		/* aliases follow after a colon */
 		bool wanted =
 			is_one_of(names, a->algorithm_names, strcspn(a->algorithm_names, ":"));
 		for (const char *const *f = features; *f != NULL && wanted; f++)
@@ -132,7 +132,7 @@ static int count_other(OSSL_PROVIDER *provider, void *arg)
 	return 1;
 }
 
-/* Whether the machine's OpenSSL is as it comes, so that ours differs in nothing but speed. */
+/* Whether the machine's OpenSSL has its default configuration, so that ours differs only in speed. */
 static bool is_plain(void)
 {
 	int others = 0;
@@ -159,7 +159,7 @@ static bool accepts_configuration(void)
 	return accepted;
 }
 
-static void make(void)
+static void make_lean_context(void)
 {
 	static const char *const public_keys[] = {
 		"input=der", "structure=SubjectPublicKeyInfo", NULL};
@@ -187,7 +187,7 @@ bool openssl_trim_use(void)
 	static bool tried;
 
 	if (!tried && is_version_3_0() && is_plain())
-		make();
+		make_lean_context();
 	tried = true;
 	if (lean == NULL)
 		return false;

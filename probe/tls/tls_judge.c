@@ -84,8 +84,8 @@ static bool issuer_has(const char *issuer, const char *expected)
 	return has;
 }
 
-static enum reason judge_certificate(const struct expect *expect, const struct certificate *facts,
-	const SSL *ssl, char detail[RESULT_DETAIL_MAX_BYTES])
+static enum reason check_expected_certificate(const struct expect *expect,
+	const struct certificate *facts, const SSL *ssl, char detail[RESULT_DETAIL_MAX_BYTES])
 {
 	char fingerprint[2 * FINGERPRINT_BYTES + 1] = "";
 	if (expect->issuer != NULL &&
@@ -108,7 +108,7 @@ static enum reason judge_certificate(const struct expect *expect, const struct c
 enum reason tls_judge(const struct expect *expect, const struct cert_check *check, const SSL *ssl,
 	char detail[RESULT_DETAIL_MAX_BYTES])
 {
-	enum reason reason = judge_certificate(expect, &check->facts, ssl, detail);
+	enum reason reason = check_expected_certificate(expect, &check->facts, ssl, detail);
 	if (reason == REASON_OK)
 		reason = tls_judge_version(expect, &check->facts, detail);
 	if (reason == REASON_OK && check->alpn != NULL && check->facts.alpn == NULL)

@@ -43,7 +43,7 @@ static void check_starttls(const struct starttls *s, enum starttls_state state)
 static void run_goodbye(struct goodbye *g, const uint8_t *data, size_t n, size_t piece)
 {
 	for (size_t at = 0; at < n; at += piece)
-		goodbye_take(g, data + at, n - at < piece ? n - at : piece);
+		goodbye_feed(g, data + at, n - at < piece ? n - at : piece);
 	ensure(g->out_bytes <= GOODBYE_MAX_BYTES);
 }
 
@@ -53,13 +53,13 @@ static void run_starttls(enum starttls_protocol p, const uint8_t *data, size_t n
 	struct buf out;
 	buf_init(&out, OUT_MAX);
 	starttls_init(&s, p, "host.test", "[192.0.2.1]");
-	enum starttls_state state = starttls_take(&s, NULL, 0, &out);
+	enum starttls_state state = starttls_feed(&s, NULL, 0, &out);
 	for (size_t at = 0; at < n && state == STARTTLS_WAIT; at += piece) {
 		size_t more = n - at < piece ? n - at : piece;
 		uint8_t *copy =
 			mem_alloc(more); /* of its exact size, so that a byte too far is seen */
 		memcpy(copy, data + at, more);
-		state = starttls_take(&s, copy, more, &out);
+		state = starttls_feed(&s, copy, more, &out);
 		ensure(login_service_of_greeting(copy, more) < LOGIN_SERVICE_COUNT);
 		free(copy);
 		check_starttls(&s, state);
@@ -82,15 +82,16 @@ static void run_dialogue(size_t talk, const uint8_t *data, size_t n, size_t piec
 	struct buf out;
 	buf_init(&out, OUT_MAX);
 	dialogue_init(&d, &steps, 5000);
-	enum dialogue_state state = dialogue_take(&d, NULL, 0, &out);
+	enum dialogue_state state = dialogue_feed(&d, NULL, 0, &out);
 	for (size_t at = 0; at < n && (state == DIALOGUE_WAIT || state == DIALOGUE_TLS);
 		at += piece) {
 		size_t more = n - at < piece ? n - at : piece;
 		uint8_t *copy = mem_alloc(more);
 		memcpy(copy, data + at, more);
-		state = dialogue_take(&d, copy, more, &out);
+		state = dialogue_feed(&d, copy, more, &out);
 		free(copy);
-		ensure(d.in.size_bytes <= 5000 && d.looked <= d.in.size_bytes && d.at <= d.n_steps);
+		ensure(d.in.size_bytes <= 5000 && d.searched_bytes <= d.in.size_bytes &&
+			d.at <= d.n_steps);
 	}
 	ensure(state != DIALOGUE_DONE || d.at == d.n_steps);
 	if (state == DIALOGUE_WAIT || state == DIALOGUE_TLS)

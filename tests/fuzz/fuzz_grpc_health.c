@@ -10,7 +10,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
 	enum grpc_serving serving;
-	if (grpc_answer_read(data, size_bytes, &serving))
+	if (grpc_response_read(data, size_bytes, &serving))
 		ensure(serving <= GRPC_SERVICE_UNKNOWN);
 	return 0;
 }

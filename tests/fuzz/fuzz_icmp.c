@@ -99,7 +99,7 @@ static void as_reply(struct ping_channel *c, struct msghdr *m, size_t n, bool ot
 	}
 	size_t skip = c->raw && c->family == AF_INET && n > 0 ? (size_t)(p[0] & 0xf) * 4 : 0;
 	answered = -1;
-	pinger_take_reply(c, m, n, &at);
+	pinger_handle_reply(c, m, n, &at);
 	if (answered != -1)
 		ensure(!other && is_packet(c, p + skip, n - skip, answered, false));
 }
@@ -125,7 +125,7 @@ static void as_error(
 	k->cmsg_len = CMSG_LEN(sizeof(error) + sizeof(struct sockaddr_in6));
 	memcpy(CMSG_DATA(k), &error, sizeof(error));
 	answered = -1;
-	pinger_take_error(c, m, n);
+	pinger_handle_error(c, m, n);
 	if (answered != -1)
 		ensure(!other && is_packet(c, m->msg_iov->iov_base, n, answered, true));
 }

@@ -15,8 +15,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
-	struct ntp_answer a;
-	if (!ntp_answer_read(data, size_bytes, COOKIE, NOW_US, &a))
+	struct ntp_response a;
+	if (!ntp_response_read(data, size_bytes, COOKIE, NOW_US, &a))
 		return 0;
 	ensure(a.stratum >= 0 && a.stratum < 16 && strlen(a.code) < NTP_CODE_SIZE);
 	ensure(!utf8_has_control(a.code) && (a.unsynchronized || a.code[0] == '\0'));

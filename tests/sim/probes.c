@@ -280,8 +280,8 @@ void probes_set_coordinator(bool is_up)
 /* Makes up for the looks at the clocks since the last one. They would have found nothing. */
 static void note_calm(struct sim_probe *p)
 {
-	p->clock_jump.looked_at_ms = clock_now_ms();
-	p->clock_jump.looked_wall_ms = clock_wall_ms() + p->wall_ahead_ms;
+	p->clock_jump.sampled_at_ms = clock_now_ms();
+	p->clock_jump.sampled_wall_ms = clock_wall_ms() + p->wall_ahead_ms;
 }
 
 /* The real probe/clock_jump.c has to notice it. */
@@ -290,7 +290,7 @@ static void note_disturbance(struct sim_probe *p)
 	int64_t gap_ms;
 
 	p->disturbed_at_ms = clock_now_ms();
-	clock_jump_look(
+	clock_jump_detect(
 		&p->clock_jump, clock_now_ms(), clock_wall_ms() + p->wall_ahead_ms, &gap_ms);
 }
 

@@ -187,7 +187,7 @@ static void take(struct stage *s, int64_t name, enum verdict verdict)
 		.address = mem_strdup("192.0.2.9:443"),
 		.duration_ms = 0};
 
-	anchors_take(s->anchors, s->job, &r, clock_now_ms());
+	anchors_submit(s->anchors, s->job, &r, clock_now_ms());
 	result_clear(&r);
 }
 
@@ -210,7 +210,7 @@ static void answer_all(int from, int to, enum verdict verdict)
 
 static enum self_test sum(const struct stage *s)
 {
-	return self_test_sum(anchors_state(s->anchors));
+	return self_test_worst(anchors_state(s->anchors));
 }
 
 static void assert_judged(const struct stage *s, int n, int64_t name, int spoilt)

@@ -75,11 +75,11 @@ static void journeys_need_all_their_methods(void **state UNUSED)
 	char words[RESTRICTION_TEXT_SIZE];
 	load("{methods: [GET]}", &conf);
 	bounds_policy(&conf, &policy);
-	assert_int_equal(bounds_judge(&conf, &policy, &m), RESTRICTION_METHOD);
+	assert_int_equal(bounds_check(&conf, &policy, &m), RESTRICTION_METHOD);
 	assert_string_equal(
 		restriction_remedy(RESTRICTION_METHOD, &m, words), "methods: [GET, POST]");
 	steps[1].method = METHOD_GET;
-	assert_int_equal(bounds_judge(&conf, &policy, &m), RESTRICTION_NONE);
+	assert_int_equal(bounds_check(&conf, &policy, &m), RESTRICTION_NONE);
 	policy_clear(&policy);
 	schema_clear(&probe_conf_schema, &conf);
 }
@@ -110,9 +110,9 @@ static void monitors(void **state UNUSED)
 		m.request->method = cases[i].method;
 		m.revision = 4;
 		struct job *job = job_new(&m, 9);
-		assert_int_equal(bounds_judge(&conf, &policy, job->monitor), cases[i].restriction);
+		assert_int_equal(bounds_check(&conf, &policy, job->monitor), cases[i].restriction);
 		if (cases[i].restriction != RESTRICTION_NONE) {
-			bounds_refuse(&conf, &r, job, 2, cases[i].restriction);
+			bounds_forbidden_result(&conf, &r, job, 2, cases[i].restriction);
 			assert_int_equal(r.verdict, VERDICT_NONE);
 			assert_int_equal(r.reason, REASON_INTERNAL_POLICY);
 			assert_non_null(strstr(r.detail, "according to its configuration"));

@@ -259,7 +259,7 @@ static void it_is_bounded_and_forgets(void **state)
 	struct cert_cache *m = cert_cache_new(INT64_MAX); /* ten minutes is what it takes */
 	struct cert_key key = key_of(m, chain, "a.test"), other = key_of(m, chain, "a.tes");
 	assert_memory_not_equal(&key, &other, sizeof(key));
-	cert_cache_keep(m, &key, &dates, &facts, 5000);
+	cert_cache_store(m, &key, &dates, &facts, 5000);
 	assert_string_equal(cert_cache_find(m, &key, 5000, 1500)->subject, "CN=leaf");
 	assert_null(cert_cache_find(m, &other, 5000, 1500));
 	static const struct {
@@ -268,7 +268,7 @@ static void it_is_bounded_and_forgets(void **state)
 	} looks[] = {{5000, 1000, true}, {5000, 999, false}, {5000, 1999, true},
 		{5000, 2000, false}, {604999, 1500, true}, {605000, 1500, false}};
 	for (size_t i = 0; i < ARRAY_LEN(looks); i++) {
-		cert_cache_keep(m, &key, &dates, &facts, 5000);
+		cert_cache_store(m, &key, &dates, &facts, 5000);
 		assert_int_equal(
 			cert_cache_find(m, &key, looks[i].now_ms, looks[i].wall_ms) != NULL,
 			looks[i].there);
@@ -277,11 +277,11 @@ static void it_is_bounded_and_forgets(void **state)
 		char host[32];
 		snprintf(host, sizeof(host), "host-%d.test", i);
 		struct cert_key one = key_of(m, chain, host);
-		cert_cache_keep(m, &one, &dates, &facts, 5000);
+		cert_cache_store(m, &one, &dates, &facts, 5000);
 		assert_non_null(cert_cache_find(m, &one, 5000, 1500));
 	}
 	assert_int_equal(cert_cache_count(m), CERT_CACHE_MAX);
-	cert_cache_forget(m);
+	cert_cache_flush(m);
 	char names[513]; /* what a certificate is told at most is bounded by bytes */
 	memset(names, 'x', 512);
 	names[512] = '\0';
@@ -290,13 +290,13 @@ static void it_is_bounded_and_forgets(void **state)
 		char host[32];
 		snprintf(host, sizeof(host), "large-%d.test", i);
 		struct cert_key one = key_of(m, chain, host);
-		cert_cache_keep(m, &one, &dates, &facts, 5000);
+		cert_cache_store(m, &one, &dates, &facts, 5000);
 		assert_non_null(cert_cache_find(m, &one, 5000, 1500));
 	}
 	assert_in_range(cert_cache_count(m), CERT_CACHE_BYTES / 2000, CERT_CACHE_BYTES / 1100);
-	cert_cache_forget(m);
+	cert_cache_flush(m);
 	assert_int_equal(cert_cache_count(m), 0);
-	cert_cache_keep(m, &key, &dates, &facts, 5000);
+	cert_cache_store(m, &key, &dates, &facts, 5000);
 	cert_cache_set_lifetime(m, 0);
 	assert_int_equal(cert_cache_count(m), 0);
 	assert_int_equal(cert_cache_key(m, chain, "a.test", &key), -1);

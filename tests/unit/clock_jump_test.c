@@ -33,7 +33,7 @@ static void jumps_are_judged(void **state)
 		struct clock_jump t;
 		int64_t gap_ms = -7;
 		clock_jump_init(&t, 1000, 50000);
-		enum clock_jump_kind kind = clock_jump_look(
+		enum clock_jump_kind kind = clock_jump_detect(
 			&t, 1000 + table[i].passed_ms, 50000 + table[i].wall_passed_ms, &gap_ms);
 		if (kind != table[i].kind || gap_ms != table[i].gap_ms)
 			fail_msg("row %zu: %s", i, clock_jump_names[kind]);
@@ -48,8 +48,8 @@ static void a_jump_is_told_once(void **state)
 	struct clock_jump t;
 	int64_t gap_ms;
 	clock_jump_init(&t, 0, 0);
-	assert_int_equal(clock_jump_look(&t, 500, 10500, &gap_ms), CLOCK_JUMP_CLOCK);
-	assert_int_equal(clock_jump_look(&t, 1000, 11000, &gap_ms), CLOCK_JUMP_NONE);
+	assert_int_equal(clock_jump_detect(&t, 500, 10500, &gap_ms), CLOCK_JUMP_CLOCK);
+	assert_int_equal(clock_jump_detect(&t, 1000, 11000, &gap_ms), CLOCK_JUMP_NONE);
 	assert_int_equal(t.jumped_at_ms, 500);
 	assert_int_equal(t.kind, CLOCK_JUMP_CLOCK);
 }

@@ -102,7 +102,7 @@ static bool pass(struct stage *s, struct job *take, struct result r)
 {
 	s->votes = s->discarded = 0;
 	test_advance(s->loop, 3000);
-	connectivity_guard_take(s->guard, take, &r, clock_now_ms());
+	connectivity_guard_submit(s->guard, take, &r, clock_now_ms());
 	job_unref(take);
 	test_advance_until(s->loop, s->votes + s->discarded == 1);
 	return s->votes == 1;
@@ -192,7 +192,7 @@ static void a_dead_server_is_reported_without_delay(void **state)
 		struct job *job = job_of("www.shop.test:443");
 		struct result r = result_of(REASON_L3_HOST_UNREACHABLE, SHOP);
 		test_advance(s->loop, 100);
-		connectivity_guard_take(s->guard, job, &r, clock_now_ms());
+		connectivity_guard_submit(s->guard, job, &r, clock_now_ms());
 		job_unref(job);
 		test_settle(s->loop);
 		assert_int_equal(s->votes, i + 2);

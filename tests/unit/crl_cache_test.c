@@ -49,7 +49,7 @@ static void deliver(struct crl_cache *cache, struct crl_source *s, int64_t now_m
 	int n_bytes = i2d_X509_CRL(list, &der);
 	assert_non_null(crl_source_begin(s, now_ms));
 	assert_null(crl_source_begin(s, now_ms));
-	crl_cache_take(cache, s, der, (size_t)n_bytes, now_ms, WALL_MS + now_ms);
+	crl_cache_store(cache, s, der, (size_t)n_bytes, now_ms, WALL_MS + now_ms);
 	OPENSSL_free(der);
 	ASN1_TIME_free(from);
 	ASN1_TIME_free(to);
@@ -67,7 +67,7 @@ static void a_list_over_time(void **state UNUSED)
 	struct crl_cache *cache = crl_cache_new(CRL_CACHE_BYTES);
 	struct pki_cert leaf = leaf_with("URI:http://ca.test/1.crl");
 	struct crl_question q;
-	crl_cache_ask(cache, leaf.x509, ca.x509, 0, &q);
+	crl_cache_make_question(cache, leaf.x509, ca.x509, 0, &q);
 	struct crl_source *s = crl_cache_find(cache, &q, 0);
 	assert_int_equal(answer(cache, &q, 0), CRL_UNKNOWN);
 	deliver(cache, s, 0, 0, leaf.x509, 0);
@@ -100,8 +100,8 @@ static void only_unused_lists_make_room(void **state UNUSED)
 	struct pki_cert a = leaf_with("URI:http://ca.test/a.crl"),
 			b = leaf_with("URI:http://ca.test/b.crl");
 	struct crl_question qa, qb;
-	crl_cache_ask(cache, a.x509, ca.x509, 0, &qa);
-	crl_cache_ask(cache, b.x509, ca.x509, 0, &qb);
+	crl_cache_make_question(cache, a.x509, ca.x509, 0, &qa);
+	crl_cache_make_question(cache, b.x509, ca.x509, 0, &qb);
 	deliver(cache, crl_cache_find(cache, &qa, 0), 0, 0, a.x509, 1000);
 	deliver(cache, crl_cache_find(cache, &qb, 0), 0, 0, b.x509, 1000);
 	assert_int_equal(answer(cache, &qa, 0), CRL_REVOKED);

@@ -65,12 +65,12 @@ static const struct talk {
 static enum dialogue_state feed(
 	struct dialogue *d, const char *server, size_t n, size_t piece, struct buf *out)
 {
-	enum dialogue_state state = dialogue_take(d, NULL, 0, out);
+	enum dialogue_state state = dialogue_feed(d, NULL, 0, out);
 	for (size_t at = 0; at < n && state == DIALOGUE_WAIT;) {
 		size_t more = n - at < piece ? n - at : piece;
 		char *copy = mem_alloc(more); /* of its exact size */
 		memcpy(copy, server + at, more);
-		state = dialogue_take(d, copy, more, out);
+		state = dialogue_feed(d, copy, more, out);
 		free(copy);
 		at += more;
 	}

@@ -325,7 +325,7 @@ static enum pattern_found fits(
 	struct dns_spelling received, expected;
 	dns_spelling_init(&received, record, text, true);
 	dns_spelling_init(&expected, record, wanted, false);
-	enum pattern_found found = dns_record_fits(record, &received, &expected, &left_us);
+	enum pattern_found found = dns_record_matches(record, &received, &expected, &left_us);
 	buf_clear(&received.data);
 	buf_clear(&expected.data);
 	return found;

@@ -22,7 +22,7 @@ static void assert_says(struct goodbye *g, enum goodbye_state state, const char 
 static void take_bytewise(struct goodbye *g, const char *data, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		goodbye_take(g, data + i, 1);
+		goodbye_feed(g, data + i, 1);
 }
 
 static void each_protocol_has_a_goodbye(void **state UNUSED)
@@ -254,7 +254,7 @@ static void a_recognized_service_never_gets_a_bare_close(void **state UNUSED)
 	for (int port = 1; port < 65536; port++) {
 		struct goodbye g;
 		goodbye_at_port(&g, port, false);
-		goodbye_take(&g, T("220 x\r\n"));
+		goodbye_feed(&g, T("220 x\r\n"));
 		assert_int_equal(login_service_needs_half_open(port, LOGIN_SERVICE_SMTP),
 			g.state != GOODBYE_LAST);
 		assert_true(login_service_needs_half_open(port, LOGIN_SERVICE_SSH));

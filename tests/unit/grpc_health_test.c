@@ -11,16 +11,16 @@
 
 static void questions_name_the_service(void **state)
 {
-	unsigned char q[GRPC_QUESTION_BYTES];
+	unsigned char q[GRPC_REQUEST_BYTES];
 	char longest[GRPC_SERVICE_MAX_BYTES + 1];
 	(void)state;
-	assert_int_equal(grpc_question_write("", q), 5);
+	assert_int_equal(grpc_request_write("", q), 5);
 	assert_memory_equal(q, "\0\0\0\0\0", 5);
-	assert_int_equal(grpc_question_write("shop", q), 11);
+	assert_int_equal(grpc_request_write("shop", q), 11);
 	assert_memory_equal(q, "\0\0\0\0\x06\x0a\x04shop", 11);
 	memset(longest, 'x', sizeof(longest) - 1);
 	longest[sizeof(longest) - 1] = '\0';
-	assert_int_equal(grpc_question_write(longest, q), GRPC_QUESTION_BYTES);
+	assert_int_equal(grpc_request_write(longest, q), GRPC_REQUEST_BYTES);
 	assert_memory_equal(q, "\0\0\0\x01\x03\x0a\x80\x02xx", 10); /* 259 bytes, of them 256 */
 }
 
@@ -53,7 +53,7 @@ static void answers_have_a_status(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		enum grpc_serving serving = GRPC_UNKNOWN;
-		bool read = grpc_answer_read(cases[i].bytes, cases[i].n, &serving);
+		bool read = grpc_response_read(cases[i].bytes, cases[i].n, &serving);
 		assert_int_equal(read ? (int)serving : -1, cases[i].serving);
 	}
 }

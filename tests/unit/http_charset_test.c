@@ -120,7 +120,8 @@ static void bytes_become_their_text(void **state UNUSED)
 		char *text = decoded(named(cases[i].label), cases[i].data, cases[i].n);
 		if (strcmp(text, cases[i].text) != 0)
 			fail_msg("%s: '%s' instead of '%s'", cases[i].label, text, cases[i].text);
-		assert_false(charset_is_idle(named(cases[i].label), cases[i].data, cases[i].n));
+		assert_false(charset_needs_no_conversion(
+			named(cases[i].label), cases[i].data, cases[i].n));
 		free(text);
 	}
 }
@@ -143,8 +144,8 @@ static void what_is_right_already_stays(void **state UNUSED)
 		{"utf-16", "a", false},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
-		if (charset_is_idle(named(cases[i].label), cases[i].data, strlen(cases[i].data)) !=
-			cases[i].idle)
+		if (charset_needs_no_conversion(named(cases[i].label), cases[i].data,
+			    strlen(cases[i].data)) != cases[i].idle)
 			fail_msg("%s: %s", cases[i].label, cases[i].data);
 }
 

@@ -108,7 +108,7 @@ static void an_answer_cannot_lead_credentials_away(void **state UNUSED)
 	assert_int_equal(make("{}", secret), REASON_HTTP_REDIRECT_FOREIGN);
 	assert_non_null(strstr(detail, "is not on the target's host"));
 	assert_int_equal(make("{}", "{\"name\": \"s\", \"url\": \"{{next}}\"}"), REASON_OK);
-	assert_true(request.is_told);
+	assert_true(request.url_from_response);
 }
 
 static void what_breaks_a_request_is_told(void **state UNUSED)

@@ -22,7 +22,7 @@ static void put(unsigned char *at, uint32_t value)
 /* An answer of stratum 2 at second SECOND of its era. */
 static void answer(unsigned char m[NTP_MESSAGE_BYTES], uint32_t second)
 {
-	ntp_question_write(COOKIE, m);
+	ntp_request_write(COOKIE, m);
 	memcpy(m + 24, m + 40, 8);
 	m[0] = 4 << 3 | 4;
 	m[1] = 2;
@@ -37,10 +37,10 @@ static void answer(unsigned char m[NTP_MESSAGE_BYTES], uint32_t second)
 static void answers_are_read(void **state)
 {
 	unsigned char m[NTP_MESSAGE_BYTES];
-	struct ntp_answer a;
+	struct ntp_response a;
 	(void)state;
 	answer(m, (uint32_t)(NOW_US / 1000000 + 2208988800));
-	assert_true(ntp_answer_read(m, sizeof(m), COOKIE, NOW_US, &a));
+	assert_true(ntp_response_read(m, sizeof(m), COOKIE, NOW_US, &a));
 	assert_int_equal(a.stratum, 2);
 	assert_false(a.unsynchronized);
 	assert_int_equal(a.root_distance_us, 500000);
@@ -51,28 +51,28 @@ static void answers_are_read(void **state)
 static void seconds_may_begin_anew(void **state)
 {
 	unsigned char m[NTP_MESSAGE_BYTES];
-	struct ntp_answer a;
+	struct ntp_response a;
 	(void)state;
 	answer(m, 1); /* the server is in the next era already */
-	assert_true(ntp_answer_read(m, sizeof(m), COOKIE, ERA_END_US - 2000000, &a));
+	assert_true(ntp_response_read(m, sizeof(m), COOKIE, ERA_END_US - 2000000, &a));
 	assert_int_equal(a.received_wall_us, ERA_END_US + 1500000);
 	answer(m, UINT32_MAX - 1);
-	assert_true(ntp_answer_read(m, sizeof(m), COOKIE, ERA_END_US + 2000000, &a));
+	assert_true(ntp_response_read(m, sizeof(m), COOKIE, ERA_END_US + 2000000, &a));
 	assert_int_equal(a.received_wall_us, ERA_END_US - 1500000);
 }
 
 static void others_are_no_answers(void **state)
 {
 	unsigned char m[NTP_MESSAGE_BYTES + 20] = {0};
-	struct ntp_answer a;
+	struct ntp_response a;
 	(void)state;
 	answer(m, 1);
-	assert_true(ntp_answer_read(m, sizeof(m), COOKIE, NOW_US, &a)); /* with an extension */
-	assert_false(ntp_answer_read(m, NTP_MESSAGE_BYTES - 1, COOKIE, NOW_US, &a));
-	assert_false(ntp_answer_read(m, 0, COOKIE, NOW_US, &a));
-	assert_false(ntp_answer_read(m, sizeof(m), COOKIE + 1, NOW_US, &a));
+	assert_true(ntp_response_read(m, sizeof(m), COOKIE, NOW_US, &a)); /* with an extension */
+	assert_false(ntp_response_read(m, NTP_MESSAGE_BYTES - 1, COOKIE, NOW_US, &a));
+	assert_false(ntp_response_read(m, 0, COOKIE, NOW_US, &a));
+	assert_false(ntp_response_read(m, sizeof(m), COOKIE + 1, NOW_US, &a));
 	m[0] = 4 << 3 | 3; /* a question */
-	assert_false(ntp_answer_read(m, sizeof(m), COOKIE, NOW_US, &a));
+	assert_false(ntp_response_read(m, sizeof(m), COOKIE, NOW_US, &a));
 }
 
 static void faults_of_the_clock_are_seen(void **state)
@@ -92,20 +92,20 @@ static void faults_of_the_clock_are_seen(void **state)
 		{3, 0, "A\x1b[m", "A", true},
 	};
 	unsigned char m[NTP_MESSAGE_BYTES];
-	struct ntp_answer a;
+	struct ntp_response a;
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		answer(m, 1);
 		m[0] = (unsigned char)(cases[i].leap << 6 | 4 << 3 | 4);
 		m[1] = (unsigned char)cases[i].stratum;
 		memcpy(m + 12, cases[i].reference, strnlen(cases[i].reference, 4));
-		assert_true(ntp_answer_read(m, sizeof(m), COOKIE, NOW_US, &a));
+		assert_true(ntp_response_read(m, sizeof(m), COOKIE, NOW_US, &a));
 		assert_int_equal(a.unsynchronized, cases[i].unsynchronized);
 		assert_string_equal(a.code, cases[i].code);
 	}
-	assert_non_null(ntp_refusal("RATE"));
-	assert_null(ntp_refusal("INIT"));
-	assert_null(ntp_refusal(""));
+	assert_non_null(ntp_kiss_meaning("RATE"));
+	assert_null(ntp_kiss_meaning("INIT"));
+	assert_null(ntp_kiss_meaning(""));
 }
 
 int main(void)

@@ -44,7 +44,7 @@ struct outcome {
 	char *output;
 };
 
-static void done_cb(void *arg, const struct program_answer *answer)
+static void done_cb(void *arg, const struct program_outcome *answer)
 {
 	struct outcome *o = arg;
 	assert_false(o->done);
@@ -136,9 +136,9 @@ static void test_endings(void **state UNUSED)
 		{"exit 200", PROGRAM_EXITED, 200, "", LIMIT_MS},
 		{"kill -SEGV $$", PROGRAM_KILLED, SIGSEGV, "", LIMIT_MS},
 		/* endless output */
-		{"exec yes", PROGRAM_TALKED_TOO_MUCH, 0, NULL, LIMIT_MS},
-		{"exec yes >&2", PROGRAM_TALKED_TOO_MUCH, 0, NULL, LIMIT_MS},
-		{"head -c 70000 /dev/zero", PROGRAM_TALKED_TOO_MUCH, 0, NULL, LIMIT_MS},
+		{"exec yes", PROGRAM_OUTPUT_EXCEEDED, 0, NULL, LIMIT_MS},
+		{"exec yes >&2", PROGRAM_OUTPUT_EXCEEDED, 0, NULL, LIMIT_MS},
+		{"head -c 70000 /dev/zero", PROGRAM_OUTPUT_EXCEEDED, 0, NULL, LIMIT_MS},
 		{"head -c 60000 /dev/zero", PROGRAM_EXITED, 0, NULL, LIMIT_MS},
 		/* ignores SIGTERM, and what is polite besides */
 		{"trap '' TERM INT HUP; echo begun; while :; do sleep 77.125; done",
@@ -271,7 +271,7 @@ struct periods {
 	int n;
 };
 
-static void period_cb(void *arg, const struct program_answer *answer)
+static void period_cb(void *arg, const struct program_outcome *answer)
 {
 	struct periods *p = arg;
 	assert_non_null(answer);

@@ -85,7 +85,7 @@ static void take(struct stage *s, enum reason reason, bool server)
 		r.address = mem_strdup("192.0.2.53:53");
 	}
 	struct job *job = job_new(&m, 0);
-	resolver_guard_take(s->guard, job, &r, clock_now_ms());
+	resolver_guard_submit(s->guard, job, &r, clock_now_ms());
 	job_unref(job);
 }
 

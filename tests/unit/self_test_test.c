@@ -39,8 +39,8 @@ static void an_answer_is_told_from_silence(void **state)
 		struct result r = {.verdict = table[i].verdict,
 			.reason = table[i].reason,
 			.address = table[i].connected ? address : NULL};
-		if (self_test_see(&r, table[i].is_name) != table[i].seen)
-			fail_msg("row %zu: %d", i, (int)self_test_see(&r, table[i].is_name));
+		if (self_test_classify(&r, table[i].is_name) != table[i].seen)
+			fail_msg("row %zu: %d", i, (int)self_test_classify(&r, table[i].is_name));
 	}
 }
 
@@ -127,9 +127,9 @@ static void one_name_twice_is_one(void **state)
 	(void)state;
 	struct seen_anchor anchor[] = {
 		{SELF_TEST_IPV4, "a.test", SEEN_NO_NAME}, {SELF_TEST_IPV6, "A.test", SEEN_NO_NAME}};
-	assert_false(self_test_judges(SELF_TEST_RESOLVER, anchor, 2));
+	assert_false(self_test_has_enough_anchors(SELF_TEST_RESOLVER, anchor, 2));
 	anchor[1].name = "b.test";
-	assert_true(self_test_judges(SELF_TEST_RESOLVER, anchor, 2));
+	assert_true(self_test_has_enough_anchors(SELF_TEST_RESOLVER, anchor, 2));
 }
 
 static void apply(struct self_test_state *s, const char *anchors, int64_t began_at_ms, bool changes)
@@ -146,7 +146,7 @@ static bool counts(const struct self_test_state *s, int64_t began_at_ms)
 	struct monitor m = {.type = CHECK_TCP, .target = target, .request = &(struct request){0}};
 	struct result r = {
 		.verdict = VERDICT_DOWN, .reason = REASON_TCP_TIMEOUT, .address = address};
-	return self_test_spoils(s, &m, &r, began_at_ms) == -1;
+	return self_test_invalidating_part(s, &m, &r, began_at_ms) == -1;
 }
 
 static void after_a_failure_only_a_fresh_check_counts(void **state)
@@ -157,20 +157,20 @@ static void after_a_failure_only_a_fresh_check_counts(void **state)
 	assert_true(counts(&s, 900));
 	apply(&s, "aaa", 2000, false);
 	apply(&s, "sss", 3000, true);
-	assert_int_equal(self_test_sum(&s), SELF_FAILED);
+	assert_int_equal(self_test_worst(&s), SELF_FAILED);
 	assert_false(counts(&s, 900));
 	assert_false(counts(&s, 999999));
 	apply(&s, "s--", 4000, false); /* no news is no recovery */
 	assert_false(counts(&s, 4500));
 	apply(&s, "aas", 5000, true);
-	assert_int_equal(self_test_sum(&s), SELF_OK);
+	assert_int_equal(self_test_worst(&s), SELF_OK);
 	assert_false(counts(&s, 4999)); /* it began while the network was ill */
 	assert_true(counts(&s, 5000));
 	apply(&s, "aaa", 6000, false);
 	assert_true(counts(&s, 5000));
 	apply(&s, "sss", 7000, true);
 	apply(&s, "ss", 8000, true); /* the local file changed: not judged any more */
-	assert_int_equal(self_test_sum(&s), SELF_NOT_JUDGED);
+	assert_int_equal(self_test_worst(&s), SELF_NOT_JUDGED);
 	assert_true(counts(&s, 8000));
 }
 
@@ -251,7 +251,7 @@ static void a_result_belongs_to_its_family(void **state)
 		struct result r = {.verdict = table[i].verdict,
 			.reason = table[i].reason,
 			.address = table[i].address ? address : NULL};
-		int spoilt = self_test_spoils(&s, &m, &r, 2000);
+		int spoilt = self_test_invalidating_part(&s, &m, &r, 2000);
 		if (spoilt != table[i].spoilt)
 			fail_msg("row %zu: %d", i, spoilt);
 	}
@@ -286,7 +286,7 @@ static void of_both_families_one_that_failed_and_is_believed_is_enough(void **st
 			.reason = up ? REASON_OK : REASON_TCP_TIMEOUT,
 			.families = {.item = half, .n = 2}};
 		self_test_round(&s, anchor, read_anchors(table[i].anchors, anchor), 1000);
-		int spoilt = self_test_spoils(&s, &m, &r, 2000);
+		int spoilt = self_test_invalidating_part(&s, &m, &r, 2000);
 		if (spoilt != table[i].spoilt)
 			fail_msg("row %zu: %d", i, spoilt);
 	}
@@ -313,7 +313,7 @@ static void a_vote_of_every_address_needs_each_of_its_families(void **state UNUS
 			.reason = REASON_TCP_TIMEOUT,
 			.addresses = {.item = each, .n = table[i].n_addresses}};
 		self_test_round(&s, anchor, read_anchors(table[i].anchors, anchor), 1000);
-		assert_int_equal(self_test_spoils(&s, &m, &r, 2000), table[i].spoilt);
+		assert_int_equal(self_test_invalidating_part(&s, &m, &r, 2000), table[i].spoilt);
 	}
 }
 

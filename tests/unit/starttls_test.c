@@ -179,12 +179,12 @@ static void run(const struct script *c, size_t i, size_t piece)
 	struct buf out;
 	buf_init(&out, 4096);
 	starttls_init(&s, c->protocol, "host.test", "[192.0.2.1]");
-	enum starttls_state state = starttls_take(&s, NULL, 0, &out);
+	enum starttls_state state = starttls_feed(&s, NULL, 0, &out);
 	for (size_t at = 0; at < c->n && (state == STARTTLS_WAIT || state == STARTTLS_READY);) {
 		size_t n = c->n - at < piece ? c->n - at : piece;
 		char *copy = mem_alloc(n); /* of its exact size */
 		memcpy(copy, c->server + at, n);
-		state = starttls_take(&s, copy, n, &out);
+		state = starttls_feed(&s, copy, n, &out);
 		free(copy);
 		at += n;
 	}
@@ -234,9 +234,9 @@ static void a_server_that_talks_on_is_stopped(void **state)
 		int turns = 0;
 		buf_init(&out, 4096);
 		starttls_init(&s, (enum starttls_protocol)p, "h", "[192.0.2.1]");
-		now = starttls_take(&s, NULL, 0, &out);
+		now = starttls_feed(&s, NULL, 0, &out);
 		while (now == STARTTLS_WAIT && turns++ < 20000)
-			now = starttls_take(&s, endless[p],
+			now = starttls_feed(&s, endless[p],
 				strlen(endless[p]) > 0 ? strlen(endless[p]) : 1, &out);
 		assert_int_equal(now, STARTTLS_FAILED);
 		assert_int_equal(s.reason, REASON_TLS_STARTTLS_UNEXPECTED);
