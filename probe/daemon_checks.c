@@ -81,77 +81,9 @@ static void discard_if_clock_fault(struct daemon *d, struct result *r, int64_t n
 	}
 }
 
-bool daemon_is_reliable_cb(void *arg, const struct result *r)
-{
-	struct daemon *d = arg;
-	daemon_detect_clock_jump(d);
-	return !ran_across_jump(d, r, clock_now_ms());
-}
+/* ---- the steps of a check, in the order in which they run */
 
-void daemon_after_anchors_cb(void *arg, struct result *r, int64_t ended_at_ms, int failed)
-{
-	static const char *const details[] = {
-		"the probe's self-test fails: too few of its IPv4 anchors respond",
-		"the probe's self-test fails: too few of its IPv6 anchors respond",
-		"the probe's self-test fails: its resolver resolves no name"};
-	struct daemon *d = arg;
-	if (failed >= 0)
-		discard_vote(r, REASON_INTERNAL_SELF_TEST, details[failed]);
-	agent_add(d->agent, r, ended_at_ms);
-}
-
-void daemon_after_resolver_guard_cb(
-	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault)
-{
-	struct daemon *d = arg;
-	if (fault != NULL)
-		discard_vote(r, REASON_INTERNAL_SELF_TEST, fault);
-	connectivity_guard_submit(d->connectivity_guard, job, r, ended_at_ms);
-}
-
-void daemon_after_connectivity_guard_cb(
-	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault)
-{
-	struct daemon *d = arg;
-	if (fault != NULL)
-		discard_vote(r, REASON_INTERNAL_SELF_TEST, fault);
-	anchors_submit(d->anchors, job, r, ended_at_ms);
-}
-
-void daemon_self_test_cb(void *arg)
-{
-	struct daemon *d = arg;
-	agent_set_self_test(d->agent, anchors_suffice(d->anchors)
-					      ? self_test_worst(anchors_state(d->anchors))
-					      : connectivity_guard_state(d->connectivity_guard));
-}
-
-static void done_cb(void *arg, struct job *job, struct result *result)
-{
-	struct daemon *d = arg;
-	daemon_detect_clock_jump(d);
-	int64_t now_ms = clock_now_ms();
-	discard_if_clock_fault(d, result, now_ms);
-	if (result->verdict == VERDICT_UP)
-		/* Good results would need twice the space in the store with these certificates. */
-		cert_chain_clear(&result->certificate);
-	resolver_guard_submit(d->resolver_guard, job, result, now_ms);
-	if (d->stopping)
-		daemon_flush_held(d);
-}
-
-void daemon_late_cb(void *arg, const struct job *job, int64_t waited_us)
-{
-	struct daemon *d = arg;
-	if (self_test_worst(anchors_state(d->anchors)) == SELF_FAILED)
-		/* This machine's own network is down, so a late check says nothing about the
-		 * target. */
-		return;
-	struct suspicion s = {.monitor = job->monitor->id,
-		.monitor_revision = job->monitor->revision,
-		.waited_ms = waited_us / 1000};
-	agent_suspect(d->agent, &s);
-}
+static void done_cb(void *arg, struct job *job, struct result *result);
 
 static void report_restriction(
 	struct daemon *d, struct job *job, int64_t round, enum restriction restriction)
@@ -173,6 +105,80 @@ void daemon_run_cb(void *arg, struct job *job, int64_t round)
 	} else {
 		report_restriction(d, job, round, restriction);
 	}
+}
+
+static void done_cb(void *arg, struct job *job, struct result *result)
+{
+	struct daemon *d = arg;
+	daemon_detect_clock_jump(d);
+	int64_t now_ms = clock_now_ms();
+	discard_if_clock_fault(d, result, now_ms);
+	if (result->verdict == VERDICT_UP)
+		/* Good results would need twice the space in the store with these certificates. */
+		cert_chain_clear(&result->certificate);
+	resolver_guard_submit(d->resolver_guard, job, result, now_ms);
+	if (d->stopping)
+		daemon_flush_held(d);
+}
+
+void daemon_after_resolver_guard_cb(
+	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault)
+{
+	struct daemon *d = arg;
+	if (fault != NULL)
+		discard_vote(r, REASON_INTERNAL_SELF_TEST, fault);
+	connectivity_guard_submit(d->connectivity_guard, job, r, ended_at_ms);
+}
+
+void daemon_after_connectivity_guard_cb(
+	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault)
+{
+	struct daemon *d = arg;
+	if (fault != NULL)
+		discard_vote(r, REASON_INTERNAL_SELF_TEST, fault);
+	anchors_submit(d->anchors, job, r, ended_at_ms);
+}
+
+void daemon_after_anchors_cb(void *arg, struct result *r, int64_t ended_at_ms, int failed)
+{
+	static const char *const details[] = {
+		"the probe's self-test fails: too few of its IPv4 anchors respond",
+		"the probe's self-test fails: too few of its IPv6 anchors respond",
+		"the probe's self-test fails: its resolver resolves no name"};
+	struct daemon *d = arg;
+	if (failed >= 0)
+		discard_vote(r, REASON_INTERNAL_SELF_TEST, details[failed]);
+	agent_add(d->agent, r, ended_at_ms);
+}
+
+/* ---- other callbacks */
+
+bool daemon_is_reliable_cb(void *arg, const struct result *r)
+{
+	struct daemon *d = arg;
+	daemon_detect_clock_jump(d);
+	return !ran_across_jump(d, r, clock_now_ms());
+}
+
+void daemon_self_test_cb(void *arg)
+{
+	struct daemon *d = arg;
+	agent_set_self_test(d->agent, anchors_suffice(d->anchors)
+					      ? self_test_worst(anchors_state(d->anchors))
+					      : connectivity_guard_state(d->connectivity_guard));
+}
+
+void daemon_late_cb(void *arg, const struct job *job, int64_t waited_us)
+{
+	struct daemon *d = arg;
+	if (self_test_worst(anchors_state(d->anchors)) == SELF_FAILED)
+		/* This machine's own network is down, so a late check says nothing about the
+		 * target. */
+		return;
+	struct suspicion s = {.monitor = job->monitor->id,
+		.monitor_revision = job->monitor->revision,
+		.waited_ms = waited_us / 1000};
+	agent_suspect(d->agent, &s);
 }
 
 void daemon_drop_cb(void *arg, const struct id *monitor)

@@ -51,15 +51,15 @@ struct daemon {
 /* Delivers the results that wait for a self-test. */
 void daemon_flush_held(struct daemon *d);
 void daemon_detect_clock_jump(struct daemon *d);
-bool daemon_is_reliable_cb(void *arg, const struct result *r);
-void daemon_after_anchors_cb(void *arg, struct result *r, int64_t ended_at_ms, int failed);
+void daemon_run_cb(void *arg, struct job *job, int64_t round);
 void daemon_after_resolver_guard_cb(
 	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault);
 void daemon_after_connectivity_guard_cb(
 	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault);
+void daemon_after_anchors_cb(void *arg, struct result *r, int64_t ended_at_ms, int failed);
+bool daemon_is_reliable_cb(void *arg, const struct result *r);
 void daemon_self_test_cb(void *arg);
 void daemon_late_cb(void *arg, const struct job *job, int64_t waited_us);
-void daemon_run_cb(void *arg, struct job *job, int64_t round);
 void daemon_drop_cb(void *arg, const struct id *monitor);
 
 /* ---- daemon_requests.c */
