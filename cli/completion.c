@@ -61,7 +61,7 @@ static const char fish_script[] =
 	"end\n"
 	"complete -c quorate -f -a '(__quorate_complete)'\n";
 
-/* What the words before the cursor say. */
+/* The state after parsing the words before the cursor. */
 struct line {
 	const char *noun;
 	const struct command *command;
@@ -77,7 +77,8 @@ static void offer(FILE *out, const char *typed, const char *word, const char *de
 }
 
 /* The option that WORD names, if its value is the next word. */
-static const struct cli_option *awaits_value(const struct command *command, const char *word)
+static const struct cli_option *option_awaiting_value(
+	const struct command *command, const char *word)
 {
 	const struct cli_option *own = command ? command->options : NULL, *o = NULL;
 
@@ -93,7 +94,7 @@ static void read_word(struct line *line, const char *word)
 	if (line->option) {
 		line->option = NULL;
 	} else if (word[0] == '-') {
-		line->option = awaits_value(line->command, word);
+		line->option = option_awaiting_value(line->command, word);
 	} else if (!line->noun && strcmp(word, "help") != 0) { /* "help" takes a command */
 		line->noun = word;
 		line->command = cli_find_command(word, NULL);

@@ -20,7 +20,7 @@ bool cli_is_noun(const char *word)
 	return false;
 }
 
-static const char *known_verb(const char *verb)
+static const char *canonical_verb(const char *verb)
 {
 	for (const struct verb_alias *a = verb_aliases; verb && a->typed; a++)
 		if (strcmp(a->typed, verb) == 0)
@@ -30,7 +30,7 @@ static const char *known_verb(const char *verb)
 
 const struct command *cli_find_command(const char *noun, const char *verb)
 {
-	verb = known_verb(verb);
+	verb = canonical_verb(verb);
 	for (const struct command *c = cli_commands(); c->noun; c++)
 		if (strcmp(c->noun, noun) == 0 &&
 			(!c->verb || (verb && strcmp(c->verb, verb) == 0)))
@@ -53,7 +53,7 @@ static bool suggest_commands(struct cli *cli, const char *word)
 			mem_append(&hint, "%s'quorate-%s %s'", *hint ? " or " : "", others[i][0],
 				word);
 	for (const struct command *c = cli_commands(); c->noun; c++) {
-		if (!c->verb || !text_same(c->verb, known_verb(word)))
+		if (!c->verb || !text_same(c->verb, canonical_verb(word)))
 			continue;
 		if (n++ == 0)
 			mem_append(&hint, "%s'%s %s'", *hint ? " or " : "", c->noun, c->verb);
@@ -90,7 +90,7 @@ int cli_unknown_word(struct cli *cli, const char *noun, const char *word)
 		noun, space, word, space, noun);
 }
 
-static int refuse_format(struct cli *cli, const char *output)
+static int reject_format(struct cli *cli, const char *output)
 {
 	static const char *const formats[] = {"table", "json", "yaml"};
 	const char *near = nearest_name(output, formats, ARRAY_LEN(formats));
@@ -101,12 +101,12 @@ static int refuse_format(struct cli *cli, const char *output)
 		nearest_hint(near, hint));
 }
 
-static int take_output(struct cli *cli, const struct args *args)
+static int read_output_option(struct cli *cli, const struct args *args)
 {
 	const char *output = args_peek(args, "output");
 
 	if (output && !cli_set_format(cli, output))
-		return refuse_format(cli, output);
+		return reject_format(cli, output);
 	if (!cli->json)
 		(void)args_value(args, "output"); /* "table" is the default of every command */
 	cli->color = style_has_color(cli->out) && !text_same(getenv("TERM"), "dumb");
@@ -133,7 +133,7 @@ static int cli_run(struct cli *cli)
 }
 
 /* Prints PROBLEM and one line of usage. */
-static int refuse_line(struct cli *cli, const char *problem)
+static int reject_command_line(struct cli *cli, const char *problem)
 {
 	const struct command *c = cli->command;
 
@@ -154,12 +154,12 @@ static int run_command(struct cli *cli, struct args *args, int argc, char *const
 		cli->aliases =
 			aliases_new(ALIASES_OF_ADD, command->options, global_options, argc, argv);
 		if ((why = aliases_problem(cli->aliases)))
-			return refuse_line(cli, why);
+			return reject_command_line(cli, why);
 		aliases_warn(cli->aliases, "quorate", cli->err);
 		argv = aliases_argv(cli->aliases, &argc);
 	}
 	if (args_parse(args, command->options, global_options, argc, argv, false, &why) == -1)
-		return refuse_line(cli, why);
+		return reject_command_line(cli, why);
 	if (args_has(args, "help")) {
 		help_command(cli->out, command, args);
 		return CLI_OK;
@@ -167,11 +167,11 @@ static int run_command(struct cli *cli, struct args *args, int argc, char *const
 	if (args_has(args, "version"))
 		return print_version(cli);
 	if (args->n_operands < command->min_operands)
-		return refuse_line(cli, "an argument is missing");
+		return reject_command_line(cli, "an argument is missing");
 	if (args->n_operands > command->max_operands)
-		return refuse_line(cli, "too many arguments");
+		return reject_command_line(cli, "too many arguments");
 	if ((status = cli_check_repeated(cli, args)) != CLI_OK ||
-		(status = take_output(cli, args)) != CLI_OK)
+		(status = read_output_option(cli, args)) != CLI_OK)
 		return status;
 	return args_has(args, "watch") ? watch_run(cli, cli_run) : cli_run(cli);
 }

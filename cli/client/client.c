@@ -28,8 +28,8 @@ struct client *client_open(const struct client_options *options, FILE *err)
 	c->args = options->args;
 	c->timeout_ms = REQUEST_TIMEOUT_MS;
 	c->curl = http_request_new(&(struct http_call){0});
-	if (client_take_url(c, options) == -1 || client_take_trust(c, options) == -1 ||
-		client_take_key(c, options) == -1) {
+	if (client_load_url(c, options) == -1 || client_load_trust(c, options) == -1 ||
+		client_load_key(c, options) == -1) {
 		client_close(c);
 		return NULL;
 	}
@@ -175,7 +175,7 @@ static void say_why_not(struct client *c, CURLcode code)
 	long os_errno = 0;
 
 	curl_easy_getinfo(c->curl, CURLINFO_OS_ERRNO, &os_errno);
-	if (client_say_distrust(c, code, curl_says) ||
+	if (client_report_untrusted(c, code, curl_says) ||
 		(code != CURLE_OPERATION_TIMEDOUT && code != CURLE_WRITE_ERROR && say_denied(c)))
 		return;
 	if (code == CURLE_COULDNT_CONNECT && c->socket && access(c->socket, F_OK) == -1 &&
@@ -505,7 +505,7 @@ static enum stream_end end_stream(struct stream *s, CURLcode code)
 
 	if (*s->stop)
 		return STREAM_STOPPED;
-	if (client_say_distrust(c, code, c->problem))
+	if (client_report_untrusted(c, code, c->problem))
 		return STREAM_REFUSED;
 	curl_easy_getinfo(c->curl, CURLINFO_RESPONSE_CODE, &status);
 	if (status >= 400 && status <= 499 && status != 429) {

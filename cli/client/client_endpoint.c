@@ -71,8 +71,8 @@ static size_t length_without_slashes(const char *url)
 	return length;
 }
 
-/* The key and the pin of the login are for its own address: elsewhere they are forgotten at once. */
-static void keep_login_at_home(struct client *c)
+/* The saved key and pin are valid only for the saved URL, so they are cleared for any other. */
+static void clear_login_of_other_url(struct client *c)
 {
 	size_t length = length_without_slashes(c->url);
 
@@ -81,12 +81,12 @@ static void keep_login_at_home(struct client *c)
 		login_clear(&c->login);
 }
 
-int client_take_url(struct client *c, const struct client_options *options)
+int client_load_url(struct client *c, const struct client_options *options)
 {
 	if (!options->key && login_read(&c->login, c->err) == LOGIN_DAMAGED)
 		return -1;
 	c->url = choose_url(c, options->url);
-	keep_login_at_home(c);
+	clear_login_of_other_url(c);
 	if (strncmp(c->url, "unix:", 5) == 0) {
 		c->socket =
 			mem_strdup(url_has_scheme(c->url) ? url_after_scheme(c->url) : c->url + 5);
@@ -120,11 +120,11 @@ bool client_has_tls(const struct client *c)
 	return url_is_https(c->url);
 }
 
-/* ---- which key to show */
+/* ---- the API key */
 
-/* The first word of TEXT, which has ROOM, becomes the key. Returns 0, or -1 after saying what is wrong
- * with what FROM names. */
-static int keep_key(struct client *c, char *text, size_t n, size_t room, const char *from)
+/* Stores the first word of TEXT, a buffer of ROOM bytes, as the key. Returns 0, or -1 after
+ * printing an error that names the source FROM. */
+static int store_key(struct client *c, char *text, size_t n, size_t room, const char *from)
 {
 	const char *why;
 
@@ -138,7 +138,7 @@ static int keep_key(struct client *c, char *text, size_t n, size_t room, const c
 	return 0;
 }
 
-/* Returns 0 (with or without a key), or -1 after saying what is wrong with the file. */
+/* Returns 0 (with or without a key), or -1 after printing an error. */
 static int read_key_file(struct client *c, const char *path, bool must_exist)
 {
 	char text[512], why[512];
@@ -162,18 +162,18 @@ static int read_key_file(struct client *c, const char *path, bool must_exist)
 		client_say(c, "the key file %s is empty or cannot be read", path);
 		goto out;
 	}
-	result = keep_key(c, text, (size_t)n, sizeof(text), path);
+	result = store_key(c, text, (size_t)n, sizeof(text), path);
 out:
 	explicit_bzero(text, sizeof(text));
 	close(fd);
 	return result;
 }
 
-static int take_key_text(struct client *c, const char *value, const char *from)
+static int store_key_string(struct client *c, const char *value, const char *from)
 {
 	size_t n = strlen(value);
 	char *text = mem_strdup(value);
-	int result = keep_key(c, text, n, n + 1, from);
+	int result = store_key(c, text, n, n + 1, from);
 
 	explicit_bzero(text, n);
 	free(text);
@@ -185,15 +185,15 @@ static int find_key(struct client *c, const struct client_options *options)
 	const char *env = getenv("QUORATE_API_KEY"), *env_file = getenv("QUORATE_API_KEY_FILE");
 
 	if (options->key)
-		return *options->key ? take_key_text(c, options->key, "standard input") : 0;
+		return *options->key ? store_key_string(c, options->key, "standard input") : 0;
 	if (options->key_file)
 		return read_key_file(c, options->key_file, true);
 	if (env && *env)
-		return take_key_text(c, env, "QUORATE_API_KEY");
+		return store_key_string(c, env, "QUORATE_API_KEY");
 	if (env_file && *env_file)
 		return read_key_file(c, env_file, true);
 	if (c->login.key)
-		return take_key_text(c, c->login.key, "'quorate login'");
+		return store_key_string(c, c->login.key, "'quorate login'");
 	return read_key_file(c, CLIENT_KEY_FILE, false);
 }
 
@@ -214,7 +214,7 @@ static int check_key(struct client *c)
 	return 0;
 }
 
-int client_take_key(struct client *c, const struct client_options *options)
+int client_load_key(struct client *c, const struct client_options *options)
 {
 	return find_key(c, options) == -1 || check_key(c) == -1 ? -1 : 0;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Keeps what a client knows of its coordinator, for `quorate login`. */
+/* Saves the connection settings of a client, for `quorate login`. */
 #include "cli/client/client_internal.h"
 
 #include "proto/base/mem.h"
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The pins of the door's present and next key, as one new text; NULL: the coordinator does not give them. */
+/* Returns the pins of the door's current and next key as one allocated string; NULL: the coordinator does not provide them. */
 static char *door_pins(struct client *client)
 {
 	json_t *status = NULL, *door = NULL;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Which certificate of the coordinator is believed. Without a pin and without a CA of the user's it
- * is the system's authorities that decide; nothing here ever switches the verification off for an
- * answer. A server that is not believed is named by its pin, so that a person can compare it.
+ * Verifies the coordinator's certificate. Without a pin or a CA from the user, the system's CAs
+ * decide; verification is never turned off just to get a response. The error for an untrusted
+ * server shows its pin, so that the user can compare it.
  */
 #include "cli/client/client_internal.h"
 
@@ -13,9 +13,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- what the user says */
+/* ---- the user's settings */
 
-/* PINS as curl writes them, separated by ";". Returns 0, or -1 after saying what is wrong. */
+/* PINS as curl writes them, separated by ";". Returns 0, or -1 after printing an error. */
 static int check_pins(const struct client *c, const char *pins, const char *from)
 {
 	char *copy = mem_strdup(pins), *rest = copy, *one;
@@ -30,17 +30,17 @@ static int check_pins(const struct client *c, const char *pins, const char *from
 	return one ? -1 : 0;
 }
 
-static const char *variable(const char *name)
+static const char *nonempty_env(const char *name)
 {
 	const char *value = getenv(name);
 
 	return value && *value ? value : NULL;
 }
 
-int client_take_trust(struct client *c, const struct client_options *options)
+int client_load_trust(struct client *c, const struct client_options *options)
 {
-	const char *pin = options->pin ? options->pin : variable("QUORATE_PIN");
-	const char *ca = options->ca ? options->ca : variable("QUORATE_CA");
+	const char *pin = options->pin ? options->pin : nonempty_env("QUORATE_PIN");
+	const char *ca = options->ca ? options->ca : nonempty_env("QUORATE_CA");
 
 	if ((options->pin || options->ca) && !client_has_tls(c)) {
 		client_say(c, "%s applies only to https://, and %s does not use TLS",
@@ -61,10 +61,10 @@ int client_take_trust(struct client *c, const struct client_options *options)
 /* ---- a connection */
 
 /*
- * Only looks at the certificate: whether it is believed is for libcurl to decide. OpenSSL calls it
- * for each certificate of the chain.
+ * Only records the pin of the certificate; libcurl decides whether it is trusted. OpenSSL calls
+ * this for each certificate of the chain.
  */
-static int look_at_certificate(int believed, X509_STORE_CTX *store)
+static int record_pin_cb(int preverified, X509_STORE_CTX *store)
 {
 	SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
 	struct client *c = tls_owner_data(ssl);
@@ -74,7 +74,7 @@ static int look_at_certificate(int believed, X509_STORE_CTX *store)
 		return 0;
 	if (certificate)
 		pin_of_key(X509_get0_pubkey(certificate), c->seen_pin);
-	return believed;
+	return preverified;
 }
 
 static CURLcode on_ssl_ctx(CURL *curl UNUSED, void *context, void *arg)
@@ -84,11 +84,11 @@ static CURLcode on_ssl_ctx(CURL *curl UNUSED, void *context, void *arg)
 	if (c->pins && !c->ca && pin_ask(context, c->pins) == -1)
 		return CURLE_SSL_CONNECT_ERROR;
 	tls_owner_attach(&c->tls, context, c);
-	SSL_CTX_set_verify(context, SSL_CTX_get_verify_mode(context), look_at_certificate);
+	SSL_CTX_set_verify(context, SSL_CTX_get_verify_mode(context), record_pin_cb);
 	return CURLE_OK;
 }
 
-/* A pin alone is the whole proof; with a CA both are asked for. */
+/* A pin alone replaces CA verification; if a CA is given too, both must match. */
 void client_set_trust(struct client *c)
 {
 	bool verify = !c->pins || c->ca;
@@ -106,9 +106,9 @@ void client_set_trust(struct client *c)
 	curl_easy_setopt(c->curl, CURLOPT_SSL_CTX_DATA, c);
 }
 
-/* ---- what was wrong with the certificate */
+/* ---- certificate errors */
 
-static void say_how_to_accept(const struct client *c)
+static void print_how_to_accept(const struct client *c)
 {
 	text_printf(c->err,
 		"Its key is  %s\n"
@@ -118,17 +118,17 @@ static void say_how_to_accept(const struct client *c)
 		c->seen_pin, c->url, c->seen_pin);
 }
 
-bool client_say_distrust(struct client *c, CURLcode code, const char *curl_says)
+bool client_report_untrusted(struct client *c, CURLcode code, const char *curl_message)
 {
 	if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
 		client_say(c,
 			"the key of %s is not the pinned one: it was changed ('quorate door rotate'), or another server responds",
 			c->url);
 	else if (code == CURLE_PEER_FAILED_VERIFICATION)
-		client_say(c, "the certificate of %s is not trusted: %s", c->url, curl_says);
+		client_say(c, "the certificate of %s is not trusted: %s", c->url, curl_message);
 	else
 		return false;
 	if (c->seen_pin[0])
-		say_how_to_accept(c);
+		print_how_to_accept(c);
 	return true;
 }

@@ -43,7 +43,7 @@ char *login_path(void)
 	return home && home[0] == '/' ? mem_printf("%s/.config/quorate/login.json", home) : NULL;
 }
 
-static void say(FILE *err, const char *path, const char *what)
+static void print_file_error(FILE *err, const char *path, const char *what)
 {
 	text_printf(err, "quorate: %s: %s\n", path ? path : "there is no home directory", what);
 }
@@ -60,7 +60,8 @@ static enum login_found decode(struct login *out, const char *text, const char *
 	if (!failed)
 		return LOGIN_FOUND;
 	login_clear(out);
-	say(err, path, "damaged; 'quorate login' rewrites it, and 'quorate logout' removes it");
+	print_file_error(
+		err, path, "damaged; 'quorate login' rewrites it, and 'quorate logout' removes it");
 	return LOGIN_DAMAGED;
 }
 
@@ -72,9 +73,10 @@ static enum login_found read_open(struct login *out, int fd, const char *path, F
 	enum login_found found = LOGIN_DAMAGED;
 
 	if (n == -1 || fstat(fd, &st) == -1) {
-		say(err, path, strerror(errno));
+		print_file_error(err, path, strerror(errno));
 	} else if (st.st_mode & (S_IRWXG | S_IRWXO)) {
-		say(err, path, "other users can access the key in it; chmod 600 it first");
+		print_file_error(
+			err, path, "other users can access the key in it; chmod 600 it first");
 	} else {
 		text[n] = '\0';
 		found = decode(out, text, path, err);
@@ -94,7 +96,7 @@ enum login_found login_read(struct login *out, FILE *err)
 		found = read_open(out, fd, path, err);
 		close(fd);
 	} else if (path && errno != ENOENT && errno != ENOTDIR && errno != EACCES) {
-		say(err, path, strerror(errno));
+		print_file_error(err, path, strerror(errno));
 		found = LOGIN_DAMAGED;
 	}
 	free(path);
@@ -103,8 +105,8 @@ enum login_found login_read(struct login *out, FILE *err)
 
 /* ---- writing */
 
-/* Makes the folders on the way to PATH that are missing, for the owner only. */
-static void make_folders(char *path)
+/* Creates the missing parent directories of PATH, accessible only to the owner. */
+static void make_parent_directories(char *path)
 {
 	for (char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
 		*slash = '\0';
@@ -121,11 +123,11 @@ int login_write(const struct login *login, FILE *err)
 
 	ensure(text);
 	if (path)
-		make_folders(path);
+		make_parent_directories(path);
 	if (path)
 		rc = file_replace_text(path, text, 0600, 0);
 	if (rc == -1)
-		say(err, path, path ? strerror(errno) : "set HOME");
+		print_file_error(err, path, path ? strerror(errno) : "set HOME");
 	mem_free_secret(text);
 	free(path);
 	json_decref(json);
@@ -140,7 +142,7 @@ enum login_found login_remove(FILE *err)
 	if (path && unlink(path) == 0) {
 		found = LOGIN_FOUND;
 	} else if (path && errno != ENOENT && errno != ENOTDIR) {
-		say(err, path, strerror(errno));
+		print_file_error(err, path, strerror(errno));
 		found = LOGIN_DAMAGED;
 	}
 	free(path);

@@ -14,19 +14,19 @@
 struct login {
 	char *url;
 	char *pin; /* NULL: the certificate has to be valid */
-	char *ca;  /* NULL: the system's authorities */
+	char *ca;  /* NULL: the system's CAs */
 	char *key;
 };
 
 enum login_found { LOGIN_FOUND, LOGIN_ABSENT, LOGIN_DAMAGED };
-/* Fills OUT, which login_clear() empties. DAMAGED: after saying on ERR what is wrong with the file. */
+/* Fills OUT; release it with login_clear(). Returns LOGIN_DAMAGED after printing an error to ERR. */
 enum login_found login_read(struct login *out, FILE *err);
-/* Returns 0, or -1 after saying on ERR why the file could not be written: the old one stays. */
+/* Returns 0, or -1 after printing an error to ERR; the old file is then unchanged. */
 MUST_CHECK int login_write(const struct login *login, FILE *err);
-/* The same for removing it; ABSENT: there was none. */
+/* Removes the file. Returns LOGIN_ABSENT if there was none, or LOGIN_DAMAGED after printing an error. */
 enum login_found login_remove(FILE *err);
 void login_clear(struct login *login);
-/* Where the file is; NULL: there is no home. Owned by the caller. */
+/* The path of the file, which the caller frees; NULL: there is no home directory. */
 char *login_path(void);
 
 #endif

@@ -5,7 +5,7 @@
 #include "proto/base/text.h"
 
 /* Posts VERB for the alert of the first operand. Returns the changed alert, or NULL after an error. */
-static json_t *act(struct cli *cli, const char *verb, const char *comment)
+static json_t *post_alert_action(struct cli *cli, const char *verb, const char *comment)
 {
 	json_t *body = comment ? json_pack("{s:s}", "comment", comment) : NULL;
 
@@ -15,7 +15,8 @@ static json_t *act(struct cli *cli, const char *verb, const char *comment)
 	return NULL;
 }
 
-static int tell(struct cli *cli, json_t *alert, const char *sentence, const char *by)
+static int confirm_alert_action(
+	struct cli *cli, json_t *alert, const char *sentence, const char *by)
 {
 	return cli_confirm(cli, alert, "Alert %s %s%s%s.", value_text(alert, "case", "?"), sentence,
 		value_text(alert, by, NULL) ? ", by " : "", value_text(alert, by, ""));
@@ -74,33 +75,33 @@ static int command_alert_ack(struct cli *cli, const struct args *args)
 			"alert ack: nothing is selected; accepted: CASE, --monitor, --service, --label or --org");
 	if (args->n_operands != 1 || has_selector(args) || args_has(args, "cause"))
 		return acknowledge_several(cli, args);
-	json_t *alert = act(cli, "ack", args_value(args, "comment"));
+	json_t *alert = post_alert_action(cli, "ack", args_value(args, "comment"));
 
-	return tell(cli, alert, "is acknowledged", "acknowledged_by");
+	return confirm_alert_action(cli, alert, "is acknowledged", "acknowledged_by");
 }
 
 static int command_alert_comment(struct cli *cli, const struct args *args)
 {
-	json_t *alert = act(cli, "comment", args->operand[1]);
+	json_t *alert = post_alert_action(cli, "comment", args->operand[1]);
 
-	return tell(cli, alert, "has your comment", "");
+	return confirm_alert_action(cli, alert, "has your comment", "");
 }
 
 static int command_alert_close(struct cli *cli, const struct args *args)
 {
-	json_t *alert = act(cli, "close", args_value(args, "comment"));
+	json_t *alert = post_alert_action(cli, "close", args_value(args, "comment"));
 
 	bool accepts = alert_traits(alert_view_of(alert).kind)->close_accepts;
 
-	return tell(cli, alert, accepts ? "is closed and its new value accepted" : "is closed",
-		"closed_by");
+	return confirm_alert_action(cli, alert,
+		accepts ? "is closed and its new value accepted" : "is closed", "closed_by");
 }
 
 static int command_alert_reopen(struct cli *cli, const struct args *args)
 {
-	json_t *alert = act(cli, "reopen", args_value(args, "comment"));
+	json_t *alert = post_alert_action(cli, "reopen", args_value(args, "comment"));
 
-	return tell(cli, alert, "is open", "reopened_by");
+	return confirm_alert_action(cli, alert, "is open", "reopened_by");
 }
 
 /* ---- the command line */

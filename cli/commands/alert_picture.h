@@ -5,7 +5,7 @@
 
 #include "cli/commands/cli.h"
 
-/* Says how to save the screenshot of ALERT, if it has one. */
+/* Prints how to save the screenshot of ALERT, if it has one. */
 void alert_picture_print(struct cli *cli, const json_t *alert);
 int command_alert_picture(struct cli *cli, const struct args *args);
 

@@ -42,7 +42,7 @@ bool apply_legacy_is_needed(struct client *client)
 	return status == 404;
 }
 
-static bool succeeds(struct run *run, const char *method, const char *path, const json_t *body)
+static bool send_request(struct run *run, const char *method, const char *path, const json_t *body)
 {
 	json_decref(run->response);
 	run->response = NULL;
@@ -53,7 +53,7 @@ static bool succeeds(struct run *run, const char *method, const char *path, cons
 static bool put(struct run *run, const char *path, const json_t *body, bool dry_run)
 {
 	char *whole = mem_printf("%s%s", path, dry_run ? "?dry_run=true" : "");
-	bool done = succeeds(run, "PUT", whole, body);
+	bool done = send_request(run, "PUT", whole, body);
 
 	run->stored |= done && !dry_run;
 	free(whole);
@@ -74,7 +74,7 @@ static void add_result(struct run *run, const struct kind *kind, const json_t *w
 
 /* ---- receivers */
 
-static const json_t *named(const json_t *list, const char *name)
+static const json_t *find_by_name(const json_t *list, const char *name)
 {
 	json_t *item;
 	size_t i;
@@ -85,7 +85,7 @@ static const json_t *named(const json_t *list, const char *name)
 	return NULL;
 }
 
-/* An item without an organization belongs to that of the key, which "" stands for. */
+/* An item without an organization belongs to that of the API key; ORGANIZATION is "" for that one. */
 static bool belongs(const json_t *item, const char *organization)
 {
 	return strcmp(member_text_or_empty(item, "organization"), organization) == 0;
@@ -143,9 +143,9 @@ static void report_receivers(struct run *run, const json_t *before, const char *
 		json_array_foreach (json_object_get(run->body, kind->list), i, item)
 			if (belongs(item, organization))
 				add_result(run, kind, item, member_text(before, "organization"),
-					named(json_object_get(before, kind->list),
+					find_by_name(json_object_get(before, kind->list),
 						member_text(item, "name")),
-					named(json_object_get(run->response, kind->list),
+					find_by_name(json_object_get(run->response, kind->list),
 						member_text(item, "name")));
 }
 
@@ -204,7 +204,7 @@ static bool put_object(
 	char *key = is_objective && organization ? mem_printf("%s/%s", organization, name)
 						 : mem_strdup(name),
 	     *path = client_path(kind->path, key);
-	json_t *was = succeeds(run, "GET", path, NULL) ? json_incref(run->response) : NULL,
+	json_t *was = send_request(run, "GET", path, NULL) ? json_incref(run->response) : NULL,
 	       *is = NULL, *error;
 	size_t i;
 
@@ -248,7 +248,7 @@ static bool put_objects(struct run *run)
 
 /* ---- the whole request */
 
-/* The coordinator itself refuses the lists of kinds that it cannot take from files. Returns its response; NULL: it has failed. */
+/* The coordinator itself rejects lists of kinds that it cannot apply from files. Returns its response, or NULL if the request failed. */
 static json_t *post_monitors(struct run *run)
 {
 	json_t *body = json_copy((json_t *)(uintptr_t)run->body), *response = NULL;
@@ -260,7 +260,7 @@ static json_t *post_monitors(struct run *run)
 		json_object_del(body, "prune");
 		json_object_del(body, "prune_max");
 	}
-	if (succeeds(run, "POST", "/api/v1/apply", body))
+	if (send_request(run, "POST", "/api/v1/apply", body))
 		response = json_incref(run->response);
 	run->stored |= !run->dry_run && json_array_size(json_object_get(response, "items")) > 0;
 	json_decref(body);

@@ -8,7 +8,7 @@
 
 #include "cli/commands/cli.h"
 
-/* Whether the coordinator is such a one. */
+/* Whether the coordinator is of version 0.1. */
 bool apply_legacy_is_needed(struct client *client);
 /* Like client_request() for POST /apply. *PARTIAL says whether something was stored before a failure. */
 int apply_legacy_request(

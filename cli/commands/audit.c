@@ -46,7 +46,7 @@ static void print_values(struct cli *cli, const json_t *change)
 	free(to);
 }
 
-/* Prints, for example, "  interval: "60s" → "30s"", and nothing for an object that came or went as a whole. */
+/* Prints, for example, "  interval: "60s" → "30s"", and nothing for an object that was created or deleted as a whole. */
 static void print_changes(struct cli *cli, const json_t *entry)
 {
 	json_t *change;

@@ -134,7 +134,7 @@ static int store(struct cli *cli, const struct cli_change *change, const char *p
 	return result;
 }
 
-/* NULL after reporting why there is none. */
+/* Returns the document, or NULL after printing an error. */
 static json_t *fetch(struct client *client, const struct cli_change *change, const char *path)
 {
 	json_t *response;

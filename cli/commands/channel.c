@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* quorate channel test: whether the receivers of messages can be reached. quorate template preview: what they would get. */
+/* quorate channel test: checks that a channel can deliver. quorate template preview: shows the message that it would send. */
 #include "cli/commands/receivers.h"
 #include "proto/base/file.h"
 #include "proto/base/terminal.h"
@@ -22,37 +22,37 @@ json_t *channel_run_test(struct cli *cli, const char *name, bool quiet)
 	return cli_call(cli, NULL, "POST /channels/%s/test?quiet=%s", name, quiet ? "true" : NULL);
 }
 
-void channel_print_test(struct cli *cli, const json_t *answer)
+void channel_print_test(struct cli *cli, const json_t *response)
 {
-	const char *problem = value_text(answer, "problem", NULL),
-		   *warning = value_text(answer, "warning", NULL);
+	const char *problem = value_text(response, "problem", NULL),
+		   *warning = value_text(response, "warning", NULL);
 
 	if (problem)
-		text_printf(cli->err, "%s: not delivered: %s\n", value_text(answer, "channel", "?"),
-			problem);
-	else if (json_is_true(value_at(answer, "confirmed")))
+		text_printf(cli->err, "%s: not delivered: %s\n",
+			value_text(response, "channel", "?"), problem);
+	else if (json_is_true(value_at(response, "confirmed")))
 		cli_note(cli, "%s: the test message was delivered.",
-			value_text(answer, "channel", "?"));
+			value_text(response, "channel", "?"));
 	else
 		cli_note(cli,
 			"%s: the receiver accepted the test message. Its delivery is not confirmed; check that it arrived.",
-			value_text(answer, "channel", "?"));
+			value_text(response, "channel", "?"));
 	if (warning)
 		text_printf(cli->err, "warning: %s\n", warning);
 }
 
 static int command_channel_test(struct cli *cli, const struct args *args)
 {
-	json_t *answer = channel_run_test(cli, args->operand[0], args_has(args, "quiet"));
-	int status = json_is_true(value_at(answer, "delivered")) ? CLI_OK : CLI_FAILED;
+	json_t *response = channel_run_test(cli, args->operand[0], args_has(args, "quiet"));
+	int status = json_is_true(value_at(response, "delivered")) ? CLI_OK : CLI_FAILED;
 
-	cli_show(cli, answer, channel_print_test);
+	cli_show(cli, response, channel_print_test);
 	return status;
 }
 
 /* ---- templates */
 
-/* Sets MEMBER of OUT to the content of the file PATH. NULL: nothing happens. */
+/* Sets MEMBER of OUT to the content of the file PATH. Does nothing if PATH is NULL. */
 static bool add_file(struct cli *cli, json_t *out, const char *member, const char *path)
 {
 	struct buf text;
@@ -90,11 +90,11 @@ static json_t *make_request(struct cli *cli, const struct args *args)
 	return NULL;
 }
 
-static void print_texts(struct cli *cli, const json_t *answer)
+static void print_texts(struct cli *cli, const json_t *response)
 {
-	const char *html = value_text(answer, "html", NULL);
-	text_printf(cli->out, "Subject: %s\n\n", value_text(answer, "subject", ""));
-	text_printf(cli->out, "%s\n", value_text(answer, "text", ""));
+	const char *html = value_text(response, "html", NULL);
+	text_printf(cli->out, "Subject: %s\n\n", value_text(response, "subject", ""));
+	text_printf(cli->out, "%s\n", value_text(response, "text", ""));
 	if (html)
 		text_printf(terminal_raw(cli->out), "\n%s\n", html);
 }

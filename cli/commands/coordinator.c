@@ -11,15 +11,15 @@
 
 #define PATH    "/api/v1/coordinators"
 #define WAIT_MS 60000 /* one with very many monitors needs some seconds to take over */
-#define LOOK_US 100000
+#define POLL_US 100000
 
 static void add_row(struct table *t, const json_t *one)
 {
-	bool works = json_is_true(value_at(one, "works"));
+	bool is_active = json_is_true(value_at(one, "works"));
 
 	table_add(t, value_text(one, "address", NULL));
 	table_add(t, value_text(one, "version", NULL));
-	table_add_styled(t, works ? STYLE_GOOD : STYLE_PLAIN, works ? "active" : "standby");
+	table_add_styled(t, is_active ? STYLE_GOOD : STYLE_PLAIN, is_active ? "active" : "standby");
 	table_add_ago(t, value_text(one, "since", NULL));
 	table_add_ago(t, value_text(one, "heard_at", NULL));
 	table_add(t, value_text(one, "obstacle", NULL));
@@ -42,8 +42,8 @@ static void print_coordinators(struct cli *cli, const json_t *list)
 		}
 }
 
-/* Whether the coordinator at ADDRESS works now. While nobody does, there is no answer. */
-static bool works(struct client *client, const char *address)
+/* Whether the coordinator at ADDRESS is active. While none is, the request gets no response. */
+static bool is_active(struct client *client, const char *address)
 {
 	json_t *list = NULL, *one;
 	bool found = false;
@@ -57,8 +57,8 @@ static bool works(struct client *client, const char *address)
 	return found;
 }
 
-/* What goes wrong meanwhile is of no interest, so it is written nowhere. */
-static bool await(struct cli *cli, const char *address)
+/* Waits until ADDRESS is active. Errors are expected during the failover, so they are discarded. */
+static bool wait_until_active(struct cli *cli, const char *address)
 {
 	struct client_options options = cli_connection(cli);
 	FILE *nowhere = fopen("/dev/null", "we");
@@ -66,8 +66,8 @@ static bool await(struct cli *cli, const char *address)
 	int64_t until_ms = clock_now_ms() + WAIT_MS;
 	bool found = false;
 
-	while (client && !(found = works(client, address)) && clock_now_ms() < until_ms)
-		usleep(LOOK_US);
+	while (client && !(found = is_active(client, address)) && clock_now_ms() < until_ms)
+		usleep(POLL_US);
 	if (client)
 		client_close(client);
 	if (nowhere)
@@ -77,23 +77,23 @@ static bool await(struct cli *cli, const char *address)
 
 static int command_coordinator_drain(struct cli *cli, const struct args *args UNUSED)
 {
-	json_t *answer = cli_call(cli, NULL, "POST /coordinators/drain");
+	json_t *response = cli_call(cli, NULL, "POST /coordinators/drain");
 	int status = CLI_FAILED;
 
-	if (!answer)
+	if (!response)
 		return CLI_FAILED;
-	const char *successor = value_text(answer, "successor", "?");
-	if (!await(cli, successor)) {
+	const char *successor = value_text(response, "successor", "?");
+	if (!wait_until_active(cli, successor)) {
 		cli_fail(cli,
 			"%s was asked to take over, and has not reported that it is active yet; see 'quorate coordinator list'",
 			successor);
 	} else {
 		if (cli->json)
-			cli_print_json(cli, answer);
+			cli_print_json(cli, response);
 		cli_note(cli, "%s is now active. The other coordinator is the standby.", successor);
 		status = CLI_OK;
 	}
-	json_decref(answer);
+	json_decref(response);
 	return status;
 }
 

@@ -6,8 +6,9 @@
 #include <stdio.h>
 
 /*
- * Prints TEXT as a cell (NULL: an empty one). A spreadsheet takes a cell that begins with one of = + - @, a tab or a line break for a
- * formula, which could send other cells away or run programs. Such a text gets an apostrophe before it, so it stays a text.
+ * Prints TEXT as a cell (NULL: an empty one). A spreadsheet treats a cell that begins with one
+ * of = + - @, a tab or a line break as a formula, which could leak other cells or run programs.
+ * Such a string is prefixed with an apostrophe, so it stays text.
  */
 void csv_text(FILE *out, const char *text);
 

@@ -36,8 +36,9 @@ static int command_deadletter_list(struct cli *cli, const struct args *args)
 	return cli_show(cli, list, print_letters);
 }
 
-/* Sends REQUEST for the dead letter or the channel that was named, and says DONE of the messages. */
-static int treat(struct cli *cli, const struct args *args, const char *request, const char *done)
+/* Sends REQUEST for the dead letter or the channel that ARGS name. DONE describes the affected messages in the confirmation. */
+static int act_on_dead_letters(
+	struct cli *cli, const struct args *args, const char *request, const char *done)
 {
 	const char *key = args->n_operands ? args->operand[0] : NULL,
 		   *channel = args_value(args, "channel");
@@ -45,19 +46,20 @@ static int treat(struct cli *cli, const struct args *args, const char *request, 
 	if (!key == !channel)
 		return cli_usage(
 			cli, "name one message by its KEY, or all of a channel: --channel NAME");
-	json_t *answer = cli_call(cli, NULL, request, key, channel);
-	return cli_confirm(
-		cli, answer, "Messages %s: %" PRId64 ".", done, value_int(answer, "messages", 0));
+	json_t *response = cli_call(cli, NULL, request, key, channel);
+	return cli_confirm(cli, response, "Messages %s: %" PRId64 ".", done,
+		value_int(response, "messages", 0));
 }
 
 static int command_deadletter_send(struct cli *cli, const struct args *args)
 {
-	return treat(cli, args, "POST /deadletters/send?key=%s&channel=%s", "that are sent again");
+	return act_on_dead_letters(
+		cli, args, "POST /deadletters/send?key=%s&channel=%s", "that are sent again");
 }
 
 static int command_deadletter_remove(struct cli *cli, const struct args *args)
 {
-	return treat(cli, args, "DELETE /deadletters?key=%s&channel=%s", "removed");
+	return act_on_dead_letters(cli, args, "DELETE /deadletters?key=%s&channel=%s", "removed");
 }
 
 /* ---- the command line */

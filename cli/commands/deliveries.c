@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What became of the messages about an alert, below the alert. */
+/* Prints the delivery status of an alert's messages, below the alert. */
 #include "cli/commands/cli.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
@@ -28,14 +28,14 @@ void cli_print_deliveries(struct cli *cli, const char *alert)
 	static const char *const headers[] = {
 		"CHANNEL", "MESSAGE", "STATE", ">FAILED", "WHEN", "PROBLEM", NULL};
 	char *path = client_path("/api/v1/alerts/%s/deliveries", alert);
-	json_t *answer = NULL, *one;
+	json_t *response = NULL, *one;
 	struct table *t;
 	size_t i;
-	/* Older coordinators do not know it. */
-	if (client_request(cli->client, "GET", path, NULL, &answer) == 200 &&
-		json_array_size(value_at(answer, "items")) > 0) {
+	/* Older coordinators lack this route. */
+	if (client_request(cli->client, "GET", path, NULL, &response) == 200 &&
+		json_array_size(value_at(response, "items")) > 0) {
 		t = table_new(headers);
-		json_array_foreach (value_at(answer, "items"), i, one) {
+		json_array_foreach (value_at(response, "items"), i, one) {
 			table_add(t, value_text(one, "channel", NULL));
 			table_add(t, short_type(value_text(one, "event", "?")));
 			table_add(t, state_of(one));
@@ -46,6 +46,6 @@ void cli_print_deliveries(struct cli *cli, const char *alert)
 		fputs("\nMessages\n", cli->out);
 		table_print(t, cli->out, cli->color, 2);
 	}
-	json_decref(answer);
+	json_decref(response);
 	free(path);
 }

@@ -32,7 +32,7 @@ struct edit {
 
 /* ---- the file and the editor */
 
-static const char *variable(const char *name, const char *otherwise)
+static const char *env_or(const char *name, const char *otherwise)
 {
 	const char *value = getenv(name);
 
@@ -44,7 +44,7 @@ static int create_file(struct cli *cli, struct edit *e)
 	FILE *out = NULL;
 	int fd = -1;
 
-	e->directory = mem_printf("%s/quorate-edit-XXXXXX", variable("TMPDIR", "/tmp"));
+	e->directory = mem_printf("%s/quorate-edit-XXXXXX", env_or("TMPDIR", "/tmp"));
 	if (!mkdtemp(e->directory))
 		return cli_fail(cli, "cannot create %s: %s", e->directory, strerror(errno));
 	e->file = mem_printf("%s/%s.yml", e->directory, cli->command->noun);
@@ -65,10 +65,10 @@ static int remove_cb(
 	return remove(path);
 }
 
-/* The variable may have arguments, as in "code --wait", so the shell runs it. Ctrl-C is the editor's. */
+/* The variable may have arguments, as in "code --wait", so the shell runs it. Only the editor handles Ctrl-C. */
 static int run_editor(struct cli *cli, const char *file)
 {
-	const char *editor = variable("VISUAL", variable("EDITOR", "vi"));
+	const char *editor = env_or("VISUAL", env_or("EDITOR", "vi"));
 	char *script = mem_printf("trap : INT; %s \"$1\"", editor);
 	struct sigaction ignore = {.sa_handler = SIG_IGN}, before;
 	int status = -1;

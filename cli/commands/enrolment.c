@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-/* A value of the wrong form is sent as it is, so that the coordinator says what is accepted. */
+/* A malformed value is sent as a string, so that the coordinator's error lists what is accepted. */
 static json_t *number_json(const char *text)
 {
 	char *end;

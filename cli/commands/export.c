@@ -9,12 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What the coordinator adds to what was registered. */
-static const char *const added[] = {
+/* The fields that the coordinator adds to a stored monitor. */
+static const char *const computed_fields[] = {
 	"id", "revision", "state", "since", "pause", "maintenance", "domain", "source"};
 
-/* M as people write it: the name first, and the target behind the type ("http: https://…"). */
-static json_t *written(json_t *m)
+/* Returns M in the short form: the name first, and the type as the key of the target ("http: https://…"). */
+static json_t *short_form(json_t *m)
 {
 	json_t *out = json_pack("{s:O}", "name", json_object_get(m, "name"));
 	const char *type = value_text(m, "type", NULL);
@@ -22,8 +22,8 @@ static json_t *written(json_t *m)
 	ensure(out);
 	if (strcmp(value_text(m, "organization", "default"), "default") == 0)
 		json_object_del(m, "organization");
-	for (size_t i = 0; i < ARRAY_LEN(added); i++)
-		json_object_del(m, added[i]);
+	for (size_t i = 0; i < ARRAY_LEN(computed_fields); i++)
+		json_object_del(m, computed_fields[i]);
 	if (type && json_object_get(m, "target")) {
 		json_object_set(out, type, json_object_get(m, "target"));
 		json_object_del(m, "target");
@@ -37,7 +37,7 @@ struct entry {
 	json_t *monitor;
 };
 
-static int by_place(const void *a, const void *b)
+static int by_organization_and_name(const void *a, const void *b)
 {
 	const json_t *x = ((const struct entry *)a)->monitor,
 		     *y = ((const struct entry *)b)->monitor;
@@ -56,8 +56,8 @@ static json_t *sorted(const json_t *items, const char *organization)
 	json_array_foreach (items, i, m)
 		if (!organization ||
 			strcmp(value_text(m, "organization", "default"), organization) == 0)
-			each[n++].monitor = written(m);
-	qsort(each, n, sizeof(*each), by_place);
+			each[n++].monitor = short_form(m);
+	qsort(each, n, sizeof(*each), by_organization_and_name);
 	for (i = 0; i < n; i++)
 		json_array_append_new(out, each[i].monitor);
 	free(each);
@@ -66,7 +66,7 @@ static json_t *sorted(const json_t *items, const char *organization)
 
 /* ---- other objects */
 
-/* Says which of the lists in OBJECTS a file of monitors lacks. */
+/* Notes which of the lists in OBJECTS are missing from a file with only monitors. */
 static void note_left_out(struct cli *cli, json_t *objects)
 {
 	char *lists = NULL;

@@ -153,15 +153,15 @@ static bool has_first_result(const json_t *explanation, const json_t *lost)
 /* Prints the notices of those in WAITING that have a result, and removes them. Returns false after an error. */
 static bool poll_notices(struct cli *cli, json_t *waiting, const json_t *lost)
 {
-	bool works = true;
+	bool succeeded = true;
 
-	for (size_t i = 0; works && i < json_array_size(waiting);) {
+	for (size_t i = 0; succeeded && i < json_array_size(waiting);) {
 		char *path = client_path("/api/v1/monitors/%s/explain",
 			value_text(json_array_get(waiting, i), "id", ""));
 		json_t *explanation = NULL;
 
-		works = client_request(cli->client, "GET", path, NULL, &explanation) == 200;
-		if (works && has_first_result(explanation, lost)) {
+		succeeded = client_request(cli->client, "GET", path, NULL, &explanation) == 200;
+		if (succeeded && has_first_result(explanation, lost)) {
 			note_redirect(cli, explanation);
 			json_array_remove(waiting, i);
 		} else {
@@ -170,7 +170,7 @@ static bool poll_notices(struct cli *cli, json_t *waiting, const json_t *lost)
 		json_decref(explanation);
 		free(path);
 	}
-	return works;
+	return succeeded;
 }
 
 void first_verdicts_note(struct cli *cli, const json_t *monitors)

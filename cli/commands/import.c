@@ -13,10 +13,10 @@
 #include <string.h>
 #include <unistd.h>
 
-/* On a terminal a list of monitors ends after so many. */
+/* On a terminal, a list of monitor names is truncated after this many. */
 #define NAMES_MAX 10
 
-/* Closes FILE. Returns CLI_OK, or the exit status after saying what is wrong. */
+/* Closes FILE. Returns CLI_OK, or the exit status after printing an error. */
 static int close_file(struct cli *cli, FILE *file, const char *path)
 {
 	bool failed = ferror(file) != 0;
@@ -118,7 +118,7 @@ static int write_all(struct cli *cli, const struct import *im, const struct args
 	return status;
 }
 
-static int refuse_format(struct cli *cli, const char *format)
+static int reject_import_format(struct cli *cli, const char *format)
 {
 	char hint[HINT_SIZE];
 
@@ -128,7 +128,7 @@ static int refuse_format(struct cli *cli, const char *format)
 	return CLI_USAGE;
 }
 
-/* The C library would take any other name for UTC. */
+/* Whether NAME is a time zone of this system. The C library would silently treat any other name as UTC. */
 static bool is_zone(const char *name)
 {
 	char *path = mem_printf("/usr/share/zoneinfo/%s", name), head[4];
@@ -159,7 +159,7 @@ static int command_import(struct cli *cli, const struct args *args)
 			options.zone);
 	im = import_new(format, &options);
 	if (!im)
-		return refuse_format(cli, format);
+		return reject_import_format(cli, format);
 	if (options.all && !import_has_all(im)) {
 		import_free(im);
 		return cli_usage(

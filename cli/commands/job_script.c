@@ -155,7 +155,7 @@ static const char run_job[] =
 	"report \"$quorate_status\" \"$quorate_output\"\n"
 	"exit \"$quorate_status\"\n";
 
-/* Whether TEXT means itself between double quotes, in a shell and in a configuration of curl. */
+/* Whether TEXT needs no escaping between double quotes, in a shell and in a curl configuration file. */
 static bool is_plain(const char *text)
 {
 	for (; *text; text++)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* A shell script that runs the job of a heartbeat, and reports what becomes of it. */
+/* A shell script that runs the job of a heartbeat, and reports its outcome. */
 #ifndef QUORATE_CLI_JOB_SCRIPT_H
 #define QUORATE_CLI_JOB_SCRIPT_H
 

@@ -20,7 +20,7 @@
 #include <unistd.h>
 
 #define LIST_MAX_BYTES (32 << 20)
-/* So much fits into a request after encoding. */
+/* The largest file that fits into a request after encoding. */
 #define SENT_MAX_BYTES 3000000
 _Static_assert(
 	BASE64_SIZE(SENT_MAX_BYTES) + 100 < API_BODY_MAX_BYTES, "a list fits into a request");

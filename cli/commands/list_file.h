@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The file of `quorate monitor add --list`. The coordinator parses it, and this prints what it has chosen. */
+/* The file of `quorate monitor add --list`. The coordinator parses it, and this prints how it was interpreted. */
 #ifndef QUORATE_CLI_LIST_FILE_H
 #define QUORATE_CLI_LIST_FILE_H
 

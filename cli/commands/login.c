@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * quorate login, logout and dashboard. The coordinator's certificate is judged before the key is read, and both
- * are tried before they are saved. The key is never an argument.
+ * quorate login, logout and dashboard. The coordinator's certificate is verified before the key
+ * is read, and both are tested before they are saved. The key is never an argument.
  */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
@@ -13,19 +13,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define KEY_ROOM 512
+#define API_KEY_SIZE 512
 
-/* Whether PATH of the coordinator can be had with OPTIONS. *OUT: the client, closed by the caller. */
-static int try(struct cli *cli, const struct client_options *options, const char *path,
+/* Requests PATH with OPTIONS; returns 0 or -1. *OUT receives the client, which the caller closes. */
+static int try_request(struct cli *cli, const struct client_options *options, const char *path,
 	struct client **out)
 {
-	json_t *answer = NULL;
+	json_t *response = NULL;
 	int rc = -1;
 
 	*out = client_open(options, cli->err);
 	if (*out)
-		rc = client_call(*out, "GET", path, NULL, &answer);
-	json_decref(answer);
+		rc = client_call(*out, "GET", path, NULL, &response);
+	json_decref(response);
 	return rc;
 }
 
@@ -41,28 +41,28 @@ static int save(struct cli *cli, struct client *client)
 	return CLI_OK;
 }
 
-/* With the key that KEY holds, or that options name. */
+/* Tests the API key that OPTIONS contain or name, and saves the login. */
 static int log_in(struct cli *cli, struct client_options *options)
 {
 	struct client *client;
 	int status = CLI_FAILED;
 
-	if (try(cli, options, "/api/v1/status", &client) == 0)
+	if (try_request(cli, options, "/api/v1/status", &client) == 0)
 		status = save(cli, client);
 	client_close(client);
 	return status;
 }
 
-/* The key on standard input, in KEY. Returns CLI_OK, or another status after saying what is wrong. */
-static int read_key(struct cli *cli, char key[KEY_ROOM])
+/* Reads the key from standard input into KEY. Returns CLI_OK, or another status after printing an error. */
+static int read_key(struct cli *cli, char key[API_KEY_SIZE])
 {
-	ssize_t n = cli_read_secret(cli, "API key", key, KEY_ROOM - 1);
+	ssize_t n = cli_read_secret(cli, "API key", key, API_KEY_SIZE - 1);
 	const char *why;
 
 	if (n == -1)
 		return cli_fail(
 			cli, "cannot read the key from standard input: %s", strerror(errno));
-	n = input_decode_secret(key, (size_t)n, KEY_ROOM, &why);
+	n = input_decode_secret(key, (size_t)n, API_KEY_SIZE, &why);
 	if (n == -1)
 		return cli_usage(cli, "login: the key on standard input is %s", why);
 	if (n == 0)
@@ -74,8 +74,8 @@ static int read_key(struct cli *cli, char key[KEY_ROOM])
 static int command_login(struct cli *cli, const struct args *args)
 {
 	struct client_options options = cli_connection(cli);
-	struct client *stranger;
-	char key[KEY_ROOM] = "";
+	struct client *anonymous;
+	char key[API_KEY_SIZE] = "";
 	int status = CLI_OK;
 
 	if (args->n_operands > 1)
@@ -85,8 +85,8 @@ static int command_login(struct cli *cli, const struct args *args)
 		cli_no_effect(cli, "--url has no effect: login uses its argument");
 	options.url = args->operand[0];
 	options.key = key;
-	int known = try(cli, &options, "/healthz", &stranger);
-	client_close(stranger);
+	int known = try_request(cli, &options, "/healthz", &anonymous);
+	client_close(anonymous);
 	if (known == -1)
 		return CLI_FAILED;
 	if (options.key_file)

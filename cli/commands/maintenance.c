@@ -13,7 +13,7 @@
 
 /* ---- the request */
 
-static void add_words(json_t *body, const char *member, const char *words)
+static void add_comma_separated(json_t *body, const char *member, const char *words)
 {
 	json_t *list = member_or_add(body, member, json_array);
 
@@ -23,7 +23,7 @@ static void add_words(json_t *body, const char *member, const char *words)
 	}
 }
 
-/* Adds NAME=VALUE to the labels. Returns -1 after saying what is wrong. */
+/* Adds NAME=VALUE to the labels. Returns -1 after printing an error. */
 static int add_label(struct cli *cli, json_t *body, const char *text)
 {
 	const char *equal = strchr(text, '=');
@@ -60,7 +60,7 @@ json_t *cli_coverage(struct cli *cli, const struct args *args)
 		json_array_append_new(
 			member_or_add(body, "services", json_array), json_string(text));
 	for (int i = 0; (text = args_nth(args, "every", i)); i++)
-		add_words(body, "every", text);
+		add_comma_separated(body, "every", text);
 	for (int i = 0; (text = args_nth(args, "label", i)); i++) {
 		if (add_label(cli, body, text) == -1) {
 			json_decref(body);
@@ -81,8 +81,8 @@ json_t *cli_named_coverage(struct cli *cli, const struct args *args)
 }
 
 /*
- * Gives MT, if it recurs without a zone, that of its organization, or else of the key's own. The API would use UTC.
- * Returns an enum cli_exit.
+ * If MT recurs and has no time zone, sets that of its organization, or else that of the API
+ * key's organization. The API would use UTC. Returns an enum cli_exit.
  */
 static int use_local_zone(struct cli *cli, json_t *mt)
 {
@@ -105,9 +105,9 @@ static int use_local_zone(struct cli *cli, json_t *mt)
 	return cli_finish(list);
 }
 
-/* ---- a maintenance in words */
+/* ---- describing a maintenance */
 
-static char *labels_words(const json_t *labels)
+static char *describe_labels(const json_t *labels)
 {
 	char *out = mem_strdup("");
 	const char *name;
@@ -123,7 +123,7 @@ char *cli_coverage_words(const json_t *mt)
 {
 	char *monitors = value_join(value_at(mt, "monitors"), ", "),
 	     *services = value_join(value_at(mt, "services"), ", service "),
-	     *labels = labels_words(value_at(mt, "labels"));
+	     *labels = describe_labels(value_at(mt, "labels"));
 	const char *organization = value_text(mt, "organization", NULL);
 	const char *glue = text_same(value_text(mt, "match", NULL), "all") ? " with " : "; ";
 	bool some = *monitors || *services || *labels;
@@ -200,7 +200,7 @@ char *cli_schedule_words(const json_t *mt)
 }
 
 /* Returns "until …, ends in 2 h", "from … until …" or "over". */
-static char *window_words(const json_t *mt)
+static char *describe_window(const json_t *mt)
 {
 	const char *from = value_text(mt, "window.from", NULL),
 		   *to = value_text(mt, "window.to", NULL);
@@ -215,9 +215,9 @@ static char *window_words(const json_t *mt)
 
 /* ---- the commands */
 
-static void tell_made(struct cli *cli, const json_t *mt)
+static void print_new_maintenance(struct cli *cli, const json_t *mt)
 {
-	char *scope = cli_coverage_words(mt), *window = window_words(mt),
+	char *scope = cli_coverage_words(mt), *window = describe_window(mt),
 	     *when = cli_schedule_words(mt);
 	int64_t covers = value_int(mt, "covers", 0);
 
@@ -261,7 +261,7 @@ static int command_maintenance_add(struct cli *cli, const struct args *args)
 		return cli_usage(cli,
 			"maintenance add: the time is missing; accepted: --from TIME, or --every DAYS --at TIME; to start "
 			"now, use 'quorate maintenance start'");
-	return cli_add_coverage(cli, "POST /maintenances", tell_made);
+	return cli_add_coverage(cli, "POST /maintenances", print_new_maintenance);
 }
 
 static int command_maintenance_start(struct cli *cli, const struct args *args)
@@ -269,7 +269,7 @@ static int command_maintenance_start(struct cli *cli, const struct args *args)
 	if (!args_has(args, "for") && !args_has(args, "to"))
 		return cli_usage(cli,
 			"maintenance start: the duration is missing; accepted: --for DURATION, for example 2h, or --to TIME");
-	return cli_add_coverage(cli, "POST /maintenances", tell_made);
+	return cli_add_coverage(cli, "POST /maintenances", print_new_maintenance);
 }
 
 static int set_cb(struct cli *cli, json_t *mt, void *fields)
@@ -297,7 +297,7 @@ static int command_maintenance_set(struct cli *cli, const struct args *args)
 
 static void print_ended(struct cli *cli, const json_t *mt)
 {
-	char *scope = cli_coverage_words(mt), *window = window_words(mt);
+	char *scope = cli_coverage_words(mt), *window = describe_window(mt);
 
 	cli_note(cli,
 		"Maintenance of %s has ended: it is checked now, and remaining failures raise alerts.%s%s",
@@ -310,7 +310,7 @@ static void print_ended(struct cli *cli, const json_t *mt)
 static void add_row(struct table *t, const json_t *mt)
 {
 	char *scope = cli_coverage_words(mt), *when = cli_schedule_words(mt),
-	     *window = window_words(mt);
+	     *window = describe_window(mt);
 
 	table_add(t, value_text(mt, "id", NULL));
 	table_add(t, scope);

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NAMED_MAX 20 /* so many are named before they are changed */
+#define NAMED_MAX 20 /* monitors listed when asking for confirmation */
 
 /* Options and parameters of the API. A monitor has to match one value of each, or ALL values. */
 static const struct filter {
@@ -106,7 +106,7 @@ static void note_organizations(struct cli *cli, const json_t *items)
 	free(names);
 }
 
-/* Says what would be changed. */
+/* Lists the monitors that would be changed, and asks for --yes. */
 static int ask_for_yes(struct cli *cli, const json_t *items, const char *done)
 {
 	const json_t *m;
@@ -160,7 +160,7 @@ static bool has_children(json_t *counts, const json_t *m)
 	       count_parent(counts, m, value_text(m, "id", ""), 0);
 }
 
-/* Moves each parent in ITEMS behind its children, because it cannot be removed before them. */
+/* Moves each parent in ITEMS after its children, because it cannot be removed before them. */
 static void put_children_first(json_t *items)
 {
 	json_t *counts = json_object(), *m;

@@ -61,7 +61,7 @@ static const struct cli_option own_options[] = {
  * whose names are still free. monitor_add_prepare() fills the array. */
 struct cli_option monitor_add_options[OPTIONS_MAX];
 struct cli_option monitor_set_options[OPTIONS_MAX];
-static struct monitor_options *of_check;
+static struct monitor_options *check_options;
 
 static bool is_own(const char *name)
 {
@@ -91,16 +91,16 @@ void monitor_add_prepare(void)
 {
 	size_t n = 0;
 
-	if (of_check)
+	if (check_options)
 		return;
-	of_check = monitor_options_new();
+	check_options = monitor_options_new();
 	for (int kind = 0; kind < CHECK_KIND_COUNT; kind++)
 		monitor_add_options[n++] = (struct cli_option){.name = check_kind_names[kind],
 			.value = check_traits(kind)->word,
 			.help = check_traits(kind)->purpose};
 	memcpy(monitor_add_options + n, own_options, sizeof(own_options));
 	n += ARRAY_LEN(own_options);
-	for (const struct cli_option *o = monitor_options_table(of_check); o->name; o++) {
+	for (const struct cli_option *o = monitor_options_table(check_options); o->name; o++) {
 		if (is_own(o->name))
 			continue;
 		ensure(n + 1 < OPTIONS_MAX);
@@ -235,7 +235,7 @@ static bool has_lost(json_t *before, const json_t *after)
 static int set_option(struct cli *cli, json_t *monitor, size_t m, const char *value)
 {
 	json_t *before = json_deep_copy(value_at(monitor, members[m].path));
-	const char *other = monitor_options_name(of_check, members[m].path);
+	const char *other = monitor_options_name(check_options, members[m].path);
 	int status = CLI_OK;
 
 	set_member(monitor, members[m].path, members[m].form, value);
@@ -253,7 +253,7 @@ void monitor_flags_note_scheme(struct cli *cli, const char *typed, const char *t
 			cli, "'%s' is checked without TLS; for TLS, begin it with https://", typed);
 }
 
-/* The URL that TYPED stands for as an operand, or else TYPED itself, which the decoder judges. */
+/* The URL that TYPED would mean as an operand, or else TYPED itself, which the decoder then validates. */
 static json_t *url_of(struct cli *cli, const char *typed)
 {
 	if (url_has_scheme(typed))
@@ -290,7 +290,7 @@ int monitor_flags_read(struct cli *cli, const struct args *args, json_t *monitor
 	const char *value, *wrong;
 	int status = CLI_OK;
 
-	if (monitor_options_apply(of_check, args, monitor, &wrong) == -1)
+	if (monitor_options_apply(check_options, args, monitor, &wrong) == -1)
 		return cli_usage(cli, "--%s: accepted: 'NAME: VALUE'", wrong);
 	set_target(cli, args, monitor);
 	for (size_t m = 0; m < ARRAY_LEN(members); m++)
@@ -324,7 +324,7 @@ void monitor_flags_print_problem(
 	struct cli *cli, const struct args *args, const char *path, const char *message)
 {
 	size_t length = strcspn(path, "[");
-	const char *generated = monitor_options_name(of_check, path);
+	const char *generated = monitor_options_name(check_options, path);
 
 	for (size_t m = 0; m < ARRAY_LEN(members); m++) {
 		if (strlen(members[m].path) != length ||
@@ -347,7 +347,7 @@ int monitor_flags_check(struct cli *cli, const struct args *args, const json_t *
 	struct problems problems = {0};
 	struct monitor m;
 	int failed = monitor_decode(in, SCHEMA_STRICT, "", &m, &problems);
-	const char *said = "";
+	const char *previous_path = "";
 
 	if (failed && follow_would_make_valid(in))
 		failed = 0;
@@ -362,9 +362,9 @@ int monitor_flags_check(struct cli *cli, const struct args *args, const json_t *
 				"the target cannot also be the name of its monitor; add --name NAME (name: %s)",
 				problems.item[i].message);
 		else if (strcmp(path, "target") != 0 ||
-			 strcmp(said, "type") != 0) /* asks about one mistake only once */
+			 strcmp(previous_path, "type") != 0) /* reports one mistake only once */
 			monitor_flags_print_problem(cli, args, path, problems.item[i].message);
-		said = path;
+		previous_path = path;
 	}
 	monitor_clear(&m);
 	return failed;
@@ -392,7 +392,7 @@ static int named_kind(const struct args *args)
 
 static void print_options_of(FILE *out, int kind)
 {
-	struct cli_option *options = monitor_options_of(of_check, kind);
+	struct cli_option *options = monitor_options_of(check_options, kind);
 	size_t n = 0;
 
 	for (const struct cli_option *o = options; o->name; o++)
@@ -403,7 +403,7 @@ static void print_options_of(FILE *out, int kind)
 	args_help(out, options);
 	for (size_t m = 0; m < ARRAY_LEN(members); m++) {
 		const char *name = members[m].option,
-			   *same = monitor_options_name(of_check, members[m].path);
+			   *same = monitor_options_name(check_options, members[m].path);
 		const struct cli_option *o =
 			args_find(monitor_add_options, NULL, name, strlen(name));
 		if (same && args_find(options, NULL, same, strlen(same)))

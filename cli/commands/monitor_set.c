@@ -13,7 +13,7 @@ struct setting {
 
 /* The coordinator omits request.cookies where expect.follow and the headers imply it, even if the user has stated it. So a
  * change of those must not change it. MONITOR already has the changes; HAD_COOKIES and FOLLOWED describe it before. Returns a note, or NULL. */
-static const char *settle_cookies(json_t *monitor, bool followed, bool had_cookies)
+static const char *preserve_cookie_setting(json_t *monitor, bool followed, bool had_cookies)
 {
 	if (!follow_is_on(monitor) || follow_keeps_cookies(monitor) == had_cookies)
 		return NULL;
@@ -35,7 +35,7 @@ static int set_cb(struct cli *cli, json_t *monitor, void *arg)
 	monitor_flags_overlay(monitor, s->options);
 	s->note = shown || value_at(s->options, "request.cookies")
 			  ? NULL
-			  : settle_cookies(monitor, followed, had_cookies);
+			  : preserve_cookie_setting(monitor, followed, had_cookies);
 	return status;
 }
 

@@ -20,7 +20,7 @@ static const char *target_of(const json_t *o, char text[TEXT_SIZE])
 }
 
 /* "99.9% of the time in a month, for shop, blog; of acme" */
-static char *words_of(const json_t *o)
+static char *describe_objective(const json_t *o)
 {
 	const char *period = value_text(o, "period", "month");
 	char *whom = cli_coverage_words(o), text[TEXT_SIZE];
@@ -61,21 +61,21 @@ static int command_objective_add(struct cli *cli, const struct args *args)
 	if (!body)
 		return CLI_USAGE;
 	json_object_set_new(body, "name", json_string(args->operand[0]));
-	json_t *answer = cli_call(cli, body, "POST /objectives");
-	if (!answer)
+	json_t *response = cli_call(cli, body, "POST /objectives");
+	if (!response)
 		return CLI_FAILED;
 	if (cli->json)
-		cli_print_json(cli, answer);
-	char *words = words_of(answer);
-	cli_note(cli, "Objective %s: %s.%s", value_text(answer, "name", "?"), words,
-		value_int(answer, "covers", 0) == 0 ? " No monitor is covered yet." : "");
-	cli_print_warnings(cli, NULL, answer);
-	cli_note_others(cli, answer);
+		cli_print_json(cli, response);
+	char *words = describe_objective(response);
+	cli_note(cli, "Objective %s: %s.%s", value_text(response, "name", "?"), words,
+		value_int(response, "covers", 0) == 0 ? " No monitor is covered yet." : "");
+	cli_print_warnings(cli, NULL, response);
+	cli_note_others(cli, response);
 	free(words);
-	return cli_finish(answer);
+	return cli_finish(response);
 }
 
-static void add_pace(struct table *t, const json_t *pace)
+static void add_burn_rate(struct table *t, const json_t *pace)
 {
 	table_add(t, value_text(pace, "window", NULL));
 	table_printf(t, "%.1f %%", json_number_value(value_at(pace, "spent")));
@@ -88,7 +88,7 @@ static void print_objective(struct cli *cli, const json_t *o)
 	static const char *const headers[] = {
 		"IN THE LAST", ">BUDGET SPENT", ">TOO MUCH", "ALERT", NULL};
 	const json_t *standing = value_at(o, "standing");
-	char *words = words_of(o);
+	char *words = describe_objective(o);
 
 	style_print(cli->out, cli->color, STYLE_BOLD, value_text(o, "name", "?"));
 	text_printf(cli->out, ": %s\n", words);
@@ -99,7 +99,7 @@ static void print_objective(struct cli *cli, const json_t *o)
 		text_printf(cli->out, "Alert: %s ('quorate explain %s')\n",
 			value_text(standing, "alert", "?"), value_text(standing, "alert", "?"));
 	fputc('\n', cli->out);
-	cli_print_table(cli, headers, value_at(standing, "paces"), add_pace);
+	cli_print_table(cli, headers, value_at(standing, "paces"), add_burn_rate);
 	free(words);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* quorate org: organizations, whose monitors are apart from each other. */
+/* quorate org: organizations, which isolate monitors from each other. */
 #include "cli/commands/change.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -24,7 +24,7 @@ static void set_contacts(json_t *body, const struct args *args)
 	json_decref(contacts);
 }
 
-/* NAME=NUMBER; without a number, the quota for all organizations holds again. The coordinator knows the names. */
+/* Parses NAME=NUMBER; without a number, the default quota applies again. The coordinator validates the name. */
 static int set_quota(struct cli *cli, json_t *body, const char *text)
 {
 	const char *equal = strchr(text, '=');
@@ -65,7 +65,7 @@ static int set_defaults(struct cli *cli, json_t *body, const char *path)
 	return 0;
 }
 
-/* Adds what the options say to BODY. Returns -1 after saying what is wrong. */
+/* Adds the values of the options to BODY. Returns -1 after printing an error. */
 static int read_options(struct cli *cli, const struct args *args, json_t *body)
 {
 	const char *text;

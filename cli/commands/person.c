@@ -13,7 +13,7 @@
 
 #define CHANNELS_MAX_BYTES 16384
 
-static const char *const ways[] = {"email", "sms", "phone"};
+static const char *const contact_methods[] = {"email", "sms", "phone"};
 
 /* ---- the list */
 
@@ -26,8 +26,8 @@ static void add_person(struct table *t, const json_t *person)
 	table_printf(t, "%s/%s", value_text(person, "organization", "?"),
 		value_text(person, "name", "?"));
 	table_add(t, member_text(person, "title"));
-	for (i = 0; i < ARRAY_LEN(ways); i++)
-		table_add(t, member_text(person, ways[i]));
+	for (i = 0; i < ARRAY_LEN(contact_methods); i++)
+		table_add(t, member_text(person, contact_methods[i]));
 	buf_init(&names, CHANNELS_MAX_BYTES);
 	json_array_foreach (value_at(person, "channels"), i, channel)
 		if (json_is_string(channel))
@@ -74,10 +74,11 @@ static json_t *channels_of(const json_t *person, const char *organization)
 	json_t *out = json_array(), *channel;
 	size_t i;
 
-	for (i = 0; i < ARRAY_LEN(ways); i++)
-		if (member_text(person, ways[i]))
-			json_array_append_new(out, json_sprintf("%s/%s.%s", organization,
-							   member_text(person, "name"), ways[i]));
+	for (i = 0; i < ARRAY_LEN(contact_methods); i++)
+		if (member_text(person, contact_methods[i]))
+			json_array_append_new(
+				out, json_sprintf("%s/%s.%s", organization,
+					     member_text(person, "name"), contact_methods[i]));
 	json_array_foreach (value_at(person, "channels"), i, channel)
 		if (json_is_string(channel))
 			json_array_append_new(out,
@@ -85,7 +86,7 @@ static json_t *channels_of(const json_t *person, const char *organization)
 	return out;
 }
 
-/* A way that fails does not prevent the tests of the others. */
+/* A channel that fails does not prevent the tests of the others. */
 static int test_channels(struct cli *cli, const json_t *channels)
 {
 	json_t *results = json_array(), *name;

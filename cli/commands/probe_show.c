@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* quorate probe show: how a probe is, and what it has reported about itself. */
+/* quorate probe show: the health of a probe, and what it has reported about itself. */
 #include "cli/commands/cli.h"
 #include "cli/commands/evidence.h"
 #include "proto/base/member.h"
@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void print_kept_results(struct cli *cli, const json_t *probe)
+static void print_buffered_results(struct cli *cli, const json_t *probe)
 {
 	const char *error = value_text(probe, "spool_error", NULL);
 
@@ -111,7 +111,7 @@ static void print_probe(struct cli *cli, const json_t *probe)
 	evidence_line(cli, "heard", text_ago(text, value_text(probe, "heard_at", NULL)));
 	evidence_line(cli, "software", value_text(probe, "software", "-"));
 	evidence_line(cli, "monitors", value_text(probe, "monitors", NULL));
-	print_kept_results(cli, probe);
+	print_buffered_results(cli, probe);
 	print_limits(cli, probe);
 	print_self_test(cli, probe);
 	if (!json_is_object(announced)) {

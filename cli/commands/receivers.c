@@ -17,11 +17,11 @@ json_t *receivers_fetch(struct client *client, const char *organization)
 {
 	char *path = organization ? client_path("/api/v1/receivers/%s", organization)
 				  : mem_strdup("/api/v1/receivers");
-	json_t *answer = NULL, *out = NULL;
-	if (client_call(client, "GET", path, NULL, &answer) == 0)
+	json_t *reply = NULL, *out = NULL;
+	if (client_call(client, "GET", path, NULL, &reply) == 0)
 		out = json_incref(
-			organization ? answer : json_array_get(value_at(answer, "items"), 0));
-	json_decref(answer);
+			organization ? reply : json_array_get(value_at(reply, "items"), 0));
+	json_decref(reply);
 	free(path);
 	return out;
 }
@@ -36,10 +36,10 @@ static size_t find(const json_t *list, const char *name)
 }
 
 /*
- * A copy of ITEM that replaces PRESENT (may be NULL). The coordinator keeps the take-overs of a rota unless the rota lists exceptions,
+ * A copy of ITEM that replaces PRESENT (may be NULL). The coordinator keeps the overrides of a rota unless the rota lists exceptions,
  * so they are added to such a list.
  */
-static json_t *with_take_overs(const json_t *item, const json_t *present)
+static json_t *with_overrides(const json_t *item, const json_t *present)
 {
 	json_t *out = json_deep_copy(item), *list = json_object_get(out, "exceptions"), *one;
 	size_t i, n = json_array_size(list);
@@ -58,16 +58,16 @@ void receivers_put(json_t *list, json_t *item)
 {
 	size_t i = find(list, value_text(item, "name", ""));
 	if (i < json_array_size(list))
-		json_array_set_new(list, i, with_take_overs(item, json_array_get(list, i)));
+		json_array_set_new(list, i, with_overrides(item, json_array_get(list, i)));
 	else
 		json_array_append(list, item);
 }
 
-/* Replaces what the organization of DOCUMENT has. Returns the HTTP status, -1: there was no answer. */
-static int store(struct client *client, const json_t *document, json_t **answer)
+/* Replaces the receivers of DOCUMENT's organization. Returns the HTTP status, or -1 if there was no response. */
+static int store(struct client *client, const json_t *document, json_t **reply)
 {
 	char *path = client_path("/api/v1/receivers/%s", value_text(document, "organization", ""));
-	int status = client_request(client, "PUT", path, document, answer);
+	int status = client_request(client, "PUT", path, document, reply);
 	free(path);
 	return status;
 }
@@ -75,14 +75,14 @@ static int store(struct client *client, const json_t *document, json_t **answer)
 void receivers_note_on_call(struct cli *cli, const char *organization, const char *rota)
 {
 	char *name = mem_printf("%s/%s", organization, rota), until[TEXT_SIZE];
-	json_t *answer = cli_call(cli, NULL, "GET /rotas/%s?limit=1", name);
+	json_t *reply = cli_call(cli, NULL, "GET /rotas/%s?limit=1", name);
 
-	if (answer)
+	if (reply)
 		cli_note(cli, "On call in %s: %s, until %s; then %s.", name,
-			value_text(answer, "on_call.who", "?"),
-			text_local(until, value_text(answer, "on_call.to", "")),
-			value_text(answer, "next.who", "?"));
-	json_decref(answer);
+			value_text(reply, "on_call.who", "?"),
+			text_local(until, value_text(reply, "on_call.to", "")),
+			value_text(reply, "next.who", "?"));
+	json_decref(reply);
 	free(name);
 }
 
@@ -135,7 +135,7 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 	const char *noun = cli->command->noun, *name = args->operand[0];
 	struct client *client = cli_client(cli);
 	json_t *document = client ? receivers_fetch(client, args_value(args, "org")) : NULL,
-	       *answer = NULL, *warnings = NULL;
+	       *reply = NULL, *warnings = NULL;
 	json_t *before = json_deep_copy(document), *items = receivers_list(document, noun);
 	size_t i = find(items, name);
 	const char *done = !item ? "removed" : i < json_array_size(items) ? "replaced" : "added";
@@ -152,23 +152,23 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 		receivers_put(items, item);
 	else
 		json_array_remove(items, i);
-	status = store(client, document, &answer);
+	status = store(client, document, &reply);
 	if (status >= 200 && status <= 299)
-		result = cli->json ? cli_print_json(cli, answer) : CLI_OK;
+		result = cli->json ? cli_print_json(cli, reply) : CLI_OK;
 	else if (status != -1)
-		client_print_problem(client, status, answer);
+		client_print_problem(client, status, reply);
 	if (result == CLI_OK && !cli->json)
 		cli_note(cli, "%s %s/%s is %s.", noun, value_text(document, "organization", "?"),
 			name, done);
 	if (result == CLI_OK && !cli->json)
-		note_changed_rotas(cli, before, answer);
+		note_changed_rotas(cli, before, reply);
 	if (result == CLI_OK)
 		cli_print_warnings(cli, name, warnings);
 out:
 	json_decref(warnings);
 	json_decref(before);
 	json_decref(document);
-	json_decref(answer);
+	json_decref(reply);
 	return result;
 }
 
@@ -203,7 +203,7 @@ static int command_remove(struct cli *cli, const struct args *args)
 
 /* ---- lists */
 
-/* Adds the items of the kind NOUN to T, each with its keys in words. */
+/* Adds the items of the kind NOUN to T, each with its other fields as JSON. */
 static void add_rows(struct table *t, const json_t *document, const char *noun)
 {
 	const json_t *item;
@@ -222,17 +222,17 @@ static void add_rows(struct table *t, const json_t *document, const char *noun)
 }
 
 /* Groups are listed with the channels. */
-static void print_lists(struct cli *cli, const json_t *answer)
+static void print_lists(struct cli *cli, const json_t *reply)
 {
 	struct table *t = table_new((const char *const[]){"NAME", "KEYS", NULL});
 	const json_t *document, *channel;
 	size_t i;
 
-	json_array_foreach (value_at(answer, "configured"), i, channel) {
+	json_array_foreach (value_at(reply, "configured"), i, channel) {
 		table_add(t, value_text(channel, "name", "?"));
 		table_printf(t, "%s, in coordinator.yml", value_text(channel, "type", "?"));
 	}
-	json_array_foreach (value_at(answer, "items"), i, document) {
+	json_array_foreach (value_at(reply, "items"), i, document) {
 		add_rows(t, document, cli->command->noun);
 		if (text_same(cli->command->noun, "channel"))
 			add_rows(t, document, "group");

@@ -88,10 +88,10 @@ static char *describe_actual(const json_t *one)
 {
 	const char *at = value_text(one, "at", NULL), *wakes_at = value_text(one, "wakes_at", NULL);
 	char *line = mem_printf("%s:", value_text(one, "channel", "?")), local[TEXT_SIZE];
-	bool is_told = json_is_true(value_at(one, "told")), informs = !text_same(at, wakes_at);
+	bool is_notified = json_is_true(value_at(one, "told")), informs = !text_same(at, wakes_at);
 
 	if (informs)
-		mem_append(&line, " %sinformed at %s", is_told ? "" : "will be ",
+		mem_append(&line, " %sinformed at %s", is_notified ? "" : "will be ",
 			text_local(local, at));
 	if (wakes_at)
 		mem_append(&line, "%s %swoken at %s", informs ? ";" : "",

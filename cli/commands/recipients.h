@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Says who is informed of an alert, who is woken, and when. */
+/* Prints who is informed of an alert, who is woken, and when. */
 #ifndef QUORATE_CLI_RECIPIENTS_H
 #define QUORATE_CLI_RECIPIENTS_H
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* quorate region status and quorate monitor regions: the figures that tell a region's fault from a target's. */
+/* quorate region status and quorate monitor regions: the figures that distinguish a fault of a region from one of a target. */
 #include "cli/commands/cli.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"

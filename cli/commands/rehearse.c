@@ -85,7 +85,7 @@ static json_t *merged(const json_t *monitor, const json_t *policy)
 	return out;
 }
 
-/* Decodes MONITOR with the policy. Returns false after saying on ERR what is wrong. */
+/* Decodes MONITOR with the policy. Returns false after printing an error. */
 static bool decode_policy(struct rehearsal *re, const json_t *monitor, struct monitor *out)
 {
 	const json_t *policy = re->policy ? yaml_root(re->policy) : NULL;
@@ -145,7 +145,7 @@ static json_t *instant_json(int64_t at_ms)
 	return at_ms == INT64_MAX ? json_null() : json_string(time_format(at_ms, text));
 }
 
-static void take_alert(void *arg, const struct rehearsal_alert *a)
+static void record_alert_cb(void *arg, const struct rehearsal_alert *a)
 {
 	struct rehearsal *re = arg;
 	const json_t *real = counterpart(re, a->kind, a->opened_at_ms, a->closed_at_ms);
@@ -161,7 +161,7 @@ static void take_alert(void *arg, const struct rehearsal_alert *a)
 			real ? value_text(real, "case", NULL) : NULL));
 }
 
-static void take_forecast(void *arg, const struct played_forecast *a)
+static void record_forecast_cb(void *arg, const struct played_forecast *a)
 {
 	struct rehearsal *re = arg;
 	const json_t *real = counterpart(re, ALERT_FORECAST, a->opened_at_ms, a->closed_at_ms);
@@ -212,7 +212,7 @@ static void note_history(
 			re->name, (long long)late, PLURAL_S(late), PLURAL(late, "is", "are"));
 }
 
-/* Says so if results could not be compared, because a rehearsal without alerts would then prove little. */
+/* Sets the limits of alert.unusual. Prints a note if some results have none, because a rehearsal without alerts would then prove little. */
 static bool set_limits(
 	struct rehearsal *re, struct played_votes *h, const struct id *id, const struct monitor *m)
 {
@@ -226,7 +226,7 @@ static bool set_limits(
 	return limited >= 0;
 }
 
-static int play(struct rehearsal *re, const json_t *monitor, const struct monitor *m)
+static int replay(struct rehearsal *re, const json_t *monitor, const struct monitor *m)
 {
 	struct played_votes h = {0};
 	struct forecast_rule ahead;
@@ -247,9 +247,9 @@ static int play(struct rehearsal *re, const json_t *monitor, const struct monito
 				   history_fetch_days(re->client, &id, re->from_wall_ms,
 					   re->to_wall_ms, &history) == 0);
 	if (is_complete) {
-		played_votes_play(&h, m, take_alert, re);
+		played_votes_play(&h, m, record_alert_cb, re);
 		played_forecasts_play(&h, m, value_at(history, "steps"), re->from_wall_ms,
-			re->to_wall_ms, take_forecast, re);
+			re->to_wall_ms, record_forecast_cb, re);
 		count_real(re);
 	}
 	json_decref(history);
@@ -257,7 +257,7 @@ static int play(struct rehearsal *re, const json_t *monitor, const struct monito
 	return is_complete ? CLI_OK : CLI_FAILED;
 }
 
-/* With all defaults but the certificate thresholds: written out, those would not follow the certificate's lifetime. */
+/* Fetches the monitor with all defaults except the certificate thresholds: explicit ones would not scale with the certificate's lifetime. */
 static json_t *get_with_defaults(struct rehearsal *re, const char *name)
 {
 	json_t *plain = cli_call(re->cli, NULL, "GET /monitors/%s?effective=false", name);
@@ -282,7 +282,7 @@ static int rehearse_one(struct rehearsal *re, const char *name)
 	re->actual = cli_list(
 		re->cli, 0, "GET /alerts?limit=500&monitor=%s", value_text(monitor, "id", ""));
 	if (re->actual) {
-		status = decode_policy(re, monitor, &m) ? play(re, monitor, &m) : CLI_USAGE;
+		status = decode_policy(re, monitor, &m) ? replay(re, monitor, &m) : CLI_USAGE;
 		monitor_clear(&m);
 	}
 	json_decref(re->actual);
@@ -290,7 +290,7 @@ static int rehearse_one(struct rehearsal *re, const char *name)
 	return status;
 }
 
-/* ---- for people */
+/* ---- output */
 
 static void add_row(struct table *t, const json_t *a)
 {

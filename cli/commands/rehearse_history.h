@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Fetches from the API what a backtest needs. Each function returns -1 after saying why on ERR of CLIENT. */
+/* Fetches from the API what a backtest needs. Each function returns -1 after printing an error to CLIENT's error stream. */
 #ifndef QUORATE_CLI_REHEARSAL_HISTORY_H
 #define QUORATE_CLI_REHEARSAL_HISTORY_H
 

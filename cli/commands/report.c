@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* quorate report: what the ledger says about a period, and the times that do not count. */
+/* quorate report: availability in a period according to the ledger, and the periods that are excluded. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/csv.h"
@@ -111,7 +111,7 @@ static void print_table(struct cli *cli, const json_t *list)
 }
 
 /* The option NAME, with a duration before now as a time. The coordinator reads dates, since it knows the time zone. */
-static const char *limit_of(const struct args *args, const char *name, char out[TIME_TEXT_SIZE])
+static const char *period_bound(const struct args *args, const char *name, char out[TIME_TEXT_SIZE])
 {
 	const char *text = args_value(args, name);
 	int64_t ms;
@@ -128,8 +128,8 @@ static int command_report_availability(struct cli *cli, const struct args *args)
 	json_t *list = cli_call(cli, NULL,
 		"GET /reports/availability?by=%s&month=%s&quarter=%s&year=%s&from=%s&to=%s&hours=%s&organization=%s",
 		by ? by : "monitor", args_value(args, "month"), args_value(args, "quarter"),
-		args_value(args, "year"), limit_of(args, "from", from), limit_of(args, "to", to),
-		args_value(args, "hours"), args_value(args, "org"));
+		args_value(args, "year"), period_bound(args, "from", from),
+		period_bound(args, "to", to), args_value(args, "hours"), args_value(args, "org"));
 
 	if (!list || cli->json || !args_has(args, "csv"))
 		return cli_show(cli, list, print_table);
@@ -138,7 +138,7 @@ static int command_report_availability(struct cli *cli, const struct args *args)
 	return cli_finish(list);
 }
 
-/* ---- times that do not count */
+/* ---- excluded periods */
 
 static int command_report_exclude(struct cli *cli, const struct args *args)
 {
@@ -148,20 +148,20 @@ static int command_report_exclude(struct cli *cli, const struct args *args)
 		return CLI_USAGE;
 	if (args_has(args, "status-pages"))
 		json_object_set_new(body, "status_pages", json_true());
-	json_t *answer = cli_call(cli, body, "POST /exclusions");
-	if (!answer)
+	json_t *response = cli_call(cli, body, "POST /exclusions");
+	if (!response)
 		return CLI_FAILED;
 	if (cli->json)
-		cli_print_json(cli, answer);
+		cli_print_json(cli, response);
 	else
-		text_printf(cli->out, "%s\n", value_text(answer, "id", "?"));
-	char *words = cli_coverage_words(answer);
+		text_printf(cli->out, "%s\n", value_text(response, "id", "?"));
+	char *words = cli_coverage_words(response);
 	cli_note(cli,
 		"Reports%s exclude this period of %s. 'quorate report include ID' undoes that.",
 		args_has(args, "status-pages") ? " and status pages" : "", words);
-	cli_note_covered(cli, answer);
+	cli_note_covered(cli, response);
 	free(words);
-	return cli_finish(answer);
+	return cli_finish(response);
 }
 
 static void add_exclusion(struct table *t, const json_t *exclusion)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
-/* Whom alerts reach. quorate route explain: who would be told of an alert about a monitor, and when. quorate rota: who is on call.
- * Routes and rotas themselves are registered in receivers.c. */
+/* Who receives alerts. quorate route explain: who would be notified of an alert about a monitor,
+ * and when. quorate rota: who is on call. Routes and rotas themselves are registered in
+ * receivers.c. */
 #include "cli/commands/change.h"
 #include "cli/commands/cli.h"
 #include "cli/commands/recipients.h"
@@ -23,48 +24,48 @@ static void add_delay(struct table *t, int64_t delay_ms, const char *condition)
 		table_add(t, delay_ms == 0 ? "at once" : "no");
 }
 
-/* "yuki, until 2026-12-28 09:00:00 JST (oncall)", if a rota leads there. */
-static void add_on_call(struct table *t, const json_t *told)
+/* "yuki, until 2026-12-28 09:00:00 JST (oncall)", if the recipient comes from a rota. */
+static void add_on_call(struct table *t, const json_t *recipient)
 {
-	const char *rota = value_text(told, "rota", NULL);
+	const char *rota = value_text(recipient, "rota", NULL);
 	char until[TEXT_SIZE];
 	if (rota)
-		table_printf(t, "%s, until %s (%s)", value_text(told, "on_call.who", "?"),
-			text_local(until, value_text(told, "on_call.to", "")), rota);
+		table_printf(t, "%s, until %s (%s)", value_text(recipient, "on_call.who", "?"),
+			text_local(until, value_text(recipient, "on_call.to", "")), rota);
 	else
 		table_add(t, NULL);
 }
 
-static void print_told(struct cli *cli, const json_t *answer)
+static void print_route_recipients(struct cli *cli, const json_t *preview)
 {
 	static const char *const headers[] = {
 		"CHANNEL", "WHEN", "WAKES", "ROUTE", "RECOVERY", "REMINDERS", "ON CALL", NULL};
-	enum alert_kind kind = alert_view_of(answer).kind;
+	enum alert_kind kind = alert_view_of(preview).kind;
 	bool wakes_later = false;
 	const json_t *one;
 	struct table *t = table_new(headers);
 	size_t i;
 	fputs("A ", cli->out);
-	text_print(cli->out, value_text(answer, "severity", "?"));
-	fprintf(cli->out, " alert (%s) about ", value_text(answer, "kind", "?"));
-	text_print(cli->out, value_text(answer, "monitor", "?"));
-	fputs(json_array_size(value_at(answer, "receivers")) > 0 ? " would go to:\n"
-								 : " would go to no channel.\n",
+	text_print(cli->out, value_text(preview, "severity", "?"));
+	fprintf(cli->out, " alert (%s) about ", value_text(preview, "kind", "?"));
+	text_print(cli->out, value_text(preview, "monitor", "?"));
+	fputs(json_array_size(value_at(preview, "receivers")) > 0 ? " would go to:\n"
+								  : " would go to no channel.\n",
 		cli->out);
-	json_array_foreach (value_at(answer, "receivers"), i, one) {
+	json_array_foreach (value_at(preview, "receivers"), i, one) {
 		table_add(t, value_text(one, "channel", NULL));
-		add_delay(t, recipients_delay_ms(answer, one, "at"), ", if it is still open");
-		add_delay(t, recipients_delay_ms(answer, one, "wakes_at"), "");
+		add_delay(t, recipients_delay_ms(preview, one, "at"), ", if it is still open");
+		add_delay(t, recipients_delay_ms(preview, one, "wakes_at"), "");
 		table_add(t, value_text(one, "route", NULL));
 		table_add(t, json_is_true(value_at(one, "recoveries")) ? "yes" : "no");
 		table_add(t, json_is_true(value_at(one, "reminders")) ? "yes" : "no");
 		add_on_call(t, one);
-		wakes_later |= recipients_delay_ms(answer, one, "wakes_at") > 0;
+		wakes_later |= recipients_delay_ms(preview, one, "wakes_at") > 0;
 	}
 	table_print(t, cli->out, cli->color, 2);
-	if (value_text(answer, "silent_route", NULL))
+	if (value_text(preview, "silent_route", NULL))
 		text_printf(cli->out, "The silent route %s excludes the organization's channels.\n",
-			value_text(answer, "silent_route", ""));
+			value_text(preview, "silent_route", ""));
 	if (wakes_later && kind == ALERT_FLAPPING)
 		fputs("With wake_after, it wakes only while the monitor is down.\n", cli->out);
 	if (wakes_later && kind == ALERT_UNDETERMINED)
@@ -75,12 +76,12 @@ static void print_told(struct cli *cli, const json_t *answer)
 static int command_route_explain(struct cli *cli, const struct args *args)
 {
 	const char *kind = args_value(args, "kind");
-	json_t *answer = cli_call(cli, NULL,
+	json_t *preview = cli_call(cli, NULL,
 		"GET /monitors/%s/receivers?kind=%s&severity=%s&reason=%s&at=%s", args->operand[0],
 		kind ? kind : "down", args_value(args, "severity"), args_value(args, "reason"),
 		args_value(args, "at"));
 
-	return cli_show(cli, answer, print_told);
+	return cli_show(cli, preview, print_route_recipients);
 }
 
 /* ---- rotas */
@@ -135,7 +136,7 @@ static int command_rota_show(struct cli *cli, const struct args *args)
 
 /* ---- changes */
 
-/* Prints ROTA, which is taken, after the override by WHO has changed. */
+/* Prints a confirmation after the override by WHO has changed. Takes ownership of ROTA. */
 static int confirm(
 	struct cli *cli, json_t *rota, const char *before, const char *who, const char *after)
 {
@@ -158,8 +159,8 @@ static int command_rota_take(struct cli *cli, const struct args *args)
 	return confirm(cli, rota, "", args->operand[1], "takes over");
 }
 
-/* The take-overs of ROTA that have not ended and have WHICH as their person or id; a new reference. */
-static json_t *find_take_overs(const json_t *rota, const char *which, int64_t now_wall_ms)
+/* The overrides of ROTA that have not ended and have WHICH as their person or id; a new reference. */
+static json_t *find_overrides(const json_t *rota, const char *which, int64_t now_wall_ms)
 {
 	json_t *out = json_array(), *one;
 	int64_t to_wall_ms;
@@ -174,7 +175,7 @@ static json_t *find_take_overs(const json_t *rota, const char *which, int64_t no
 	return out;
 }
 
-static void print_take_overs(struct cli *cli, const json_t *list)
+static void print_overrides(struct cli *cli, const json_t *list)
 {
 	static const char *const headers[] = {"ID", "FROM", "TO", NULL};
 	struct table *t = table_new(headers);
@@ -188,13 +189,13 @@ static void print_take_overs(struct cli *cli, const json_t *list)
 	table_print(t, cli->err, false, 2);
 }
 
-static int cancel(struct cli *cli, const json_t *take_over)
+static int cancel(struct cli *cli, const json_t *override)
 {
 	json_t *rota = call_rota(
-		cli, NULL, "DELETE /rotas/%s/exceptions/%s", value_text(take_over, "id", ""), NULL);
+		cli, NULL, "DELETE /rotas/%s/exceptions/%s", value_text(override, "id", ""), NULL);
 
 	return confirm(
-		cli, rota, "The override by ", value_text(take_over, "who", "?"), "is cancelled");
+		cli, rota, "The override by ", value_text(override, "who", "?"), "is cancelled");
 }
 
 static int command_rota_cancel(struct cli *cli, const struct args *args)
@@ -205,8 +206,8 @@ static int command_rota_cancel(struct cli *cli, const struct args *args)
 
 	if (!rota)
 		return CLI_FAILED;
-	/* The coordinator's time is rounded down to the second, and a take-over that was just cancelled has ended since. */
-	found = find_take_overs(rota, which, client_wall_ms(cli->client) + 999);
+	/* The coordinator's time is rounded down to the second, and an override that was just cancelled has ended since. */
+	found = find_overrides(rota, which, client_wall_ms(cli->client) + 999);
 	if (json_array_size(found) == 1) {
 		status = cancel(cli, json_array_get(found, 0));
 	} else if (json_array_size(found) == 0) {
@@ -215,7 +216,7 @@ static int command_rota_cancel(struct cli *cli, const struct args *args)
 			args->operand[0], which);
 	} else {
 		cli_fail(cli, "'%s' has several overrides; select one by its ID:", which);
-		print_take_overs(cli, found);
+		print_overrides(cli, found);
 	}
 	json_decref(found);
 	json_decref(rota);

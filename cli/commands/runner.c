@@ -24,7 +24,7 @@
 #include <utlist.h>
 
 #define RUNNING_MAX 16   /* programs at a time */
-#define WAITING_MAX 1000 /* events; what is more is not run */
+#define WAITING_MAX 1000 /* events; further ones are dropped */
 
 const struct runner_limits runner_limits_standard = {3, INT64_C(3600000)};
 
@@ -45,8 +45,8 @@ struct runner {
 	void *arg;
 	pthread_t thread;
 	pthread_mutex_t lock;   /* for the members below */
-	pthread_cond_t started; /* `waiting` may have fallen */
-	int wake;               /* an eventfd: the thread has to look at them */
+	pthread_cond_t started; /* `waiting` may have decreased */
+	int wake;               /* an eventfd that wakes the thread */
 	struct runner_job *jobs;
 	size_t waiting;
 	bool ending;
@@ -132,9 +132,9 @@ int runner_spawn(char *const *argv, int input, int output, pid_t *pid)
 	return error;
 }
 
-/* ---- events. The callers have the lock. */
+/* ---- events. The callers hold the lock. */
 
-static void say(const struct runner *r, const struct runner_job *job, const char *what)
+static void report_job(const struct runner *r, const struct runner_job *job, const char *what)
 {
 	r->note(r->arg, job->subject, job->type, what);
 }
@@ -160,7 +160,7 @@ static void start(struct runner *r, struct runner_job *job)
 		close(input);
 	if (error) {
 		snprintf(why, sizeof(why), "cannot run the program: %s", strerror(error));
-		say(r, job, why);
+		report_job(r, job, why);
 		job_free(r, job);
 		return;
 	}
@@ -172,7 +172,7 @@ static void start(struct runner *r, struct runner_job *job)
 }
 
 /* What keeps JOB from being started. */
-enum hindrance { HINDRANCE_NONE, HINDRANCE_BUSY, HINDRANCE_LIMIT };
+enum blocker { BLOCKER_NONE, BLOCKER_BUSY, BLOCKER_LIMIT };
 
 static int count_running(const struct runner *r)
 {
@@ -183,38 +183,38 @@ static int count_running(const struct runner *r)
 	return n;
 }
 
-static enum hindrance find_hindrance(const struct runner *r, const struct runner_job *job)
+static enum blocker find_blocker(const struct runner *r, const struct runner_job *job)
 {
 	int runs = 0;
 
 	for (const struct runner_job *other = r->jobs; other != job; other = other->next) {
 		bool same = strcmp(other->subject, job->subject) == 0;
 		if (same && (other->text || other->ended != -1))
-			return HINDRANCE_BUSY;
+			return BLOCKER_BUSY;
 		runs += same && strcmp(other->kind, job->kind) == 0 &&
 			strcmp(other->type, job->type) == 0;
 	}
 	if (runs >= r->limits->runs)
-		return HINDRANCE_LIMIT;
-	return count_running(r) < RUNNING_MAX ? HINDRANCE_NONE : HINDRANCE_BUSY;
+		return BLOCKER_LIMIT;
+	return count_running(r) < RUNNING_MAX ? BLOCKER_NONE : BLOCKER_BUSY;
 }
 
-static void start_what_may_run(struct runner *r)
+static void start_runnable_jobs(struct runner *r)
 {
 	struct runner_job *job, *next;
 
 	DL_FOREACH_SAFE (r->jobs, job, next) {
-		enum hindrance hindrance = job->text ? find_hindrance(r, job) : HINDRANCE_BUSY;
-		if (hindrance == HINDRANCE_NONE)
+		enum blocker blocker = job->text ? find_blocker(r, job) : BLOCKER_BUSY;
+		if (blocker == BLOCKER_NONE)
 			start(r, job);
-		if (hindrance != HINDRANCE_LIMIT)
+		if (blocker != BLOCKER_LIMIT)
 			continue;
-		say(r, job, "the program has reached its rate limit, and is paused");
+		report_job(r, job, "the program has reached its rate limit, and is paused");
 		job_free(r, job);
 	}
 }
 
-/* Takes note of the end of JOB's program. */
+/* Collects the exit status of JOB's program, and reports a failure. */
 static void reap(struct runner *r, struct runner_job *job)
 {
 	char what[80];
@@ -231,7 +231,7 @@ static void reap(struct runner *r, struct runner_job *job)
 		snprintf(what, sizeof(what), "the program exited with status %d",
 			WEXITSTATUS(status));
 	if (status != 0)
-		say(r, job, what);
+		report_job(r, job, what);
 }
 
 /* Programs that ran are remembered for the period. */
@@ -247,8 +247,8 @@ static void forget_old(struct runner *r)
 
 /* ---- the thread */
 
-/* Waits until a program ends, or the caller has something new. */
-static void wait_for_news(struct runner *r)
+/* Waits until a program exits or the caller wakes the thread, for at most a second. */
+static void wait_for_activity(struct runner *r)
 {
 	struct pollfd fds[RUNNING_MAX + 1] = {{.fd = r->wake, .events = POLLIN}};
 	struct runner_job *of[RUNNING_MAX + 1] = {NULL};
@@ -287,10 +287,10 @@ static void *run(void *arg)
 	pthread_mutex_lock(&r->lock);
 	while (!r->ending || !is_idle(r)) {
 		forget_old(r);
-		start_what_may_run(r);
+		start_runnable_jobs(r);
 		pthread_cond_signal(&r->started);
 		if (!r->ending || !is_idle(r))
-			wait_for_news(r);
+			wait_for_activity(r);
 	}
 	pthread_mutex_unlock(&r->lock);
 	return NULL;
@@ -330,7 +330,8 @@ void runner_add(
 	pthread_mutex_lock(&r->lock);
 	DL_APPEND(r->jobs, job);
 	if (++r->waiting > WAITING_MAX) {
-		say(r, job, "too many events are queued; the program is not run for this one");
+		report_job(
+			r, job, "too many events are queued; the program is not run for this one");
 		job_free(r, job);
 	}
 	pthread_mutex_unlock(&r->lock);
@@ -342,7 +343,7 @@ void runner_start_queued(struct runner *r)
 	pthread_mutex_lock(&r->lock);
 	for (const struct runner_job *job = r->jobs; job; job = job->next)
 		if (job->text)
-			say(r, job,
+			report_job(r, job,
 				"waiting to start the program; a second signal drops this event");
 	while (r->waiting > 0)
 		pthread_cond_wait(&r->started, &r->lock);

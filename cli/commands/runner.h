@@ -2,7 +2,7 @@
 /*
  * Runs a program for events, such as one that restarts a server: without a shell, with the event as JSON on its standard
  * input. A thread starts the programs, so that the caller never waits for them. At most one runs for a subject at a time, and
- * its further events wait. A program that does not help is not run without end: each type of event has a limit
+ * its further events wait. Runs are rate-limited, in case the program does not fix the problem: each type of event has a limit
  * for each subject and kind of alert, so that warnings do not use up the runs of an outage.
  */
 #ifndef QUORATE_CLI_RUNNER_H
@@ -20,7 +20,7 @@ struct runner_limits {
 };
 extern const struct runner_limits runner_limits_standard;
 
-/* The program did not do its work for an event of this TYPE and SUBJECT, because of WHAT. Called in any thread. */
+/* Reports that the program failed or was not run for an event of this TYPE and SUBJECT; WHAT is the reason. May be called from any thread. */
 typedef void (*runner_note_fn)(void *arg, const char *subject, const char *type, const char *what);
 
 struct runner;
@@ -30,7 +30,7 @@ struct runner *runner_new(
 /* Runs the program for the event TEXT; all texts are copied. */
 void runner_add(struct runner *r, const char *subject, const char *kind, const char *type,
 	const char *text);
-/* Names the events that are queued, and waits until the program has been started for all of them. */
+/* Reports each queued event through the note callback, and waits until none is queued. */
 void runner_start_queued(struct runner *r);
 /* Waits until the program has run for all events, and frees R. */
 void runner_end(struct runner *r);

@@ -14,8 +14,7 @@
 
 #define ROOM INPUT_ROOM(SECRET_VALUE_MAX_BYTES)
 
-/* Reads the value without the line break at its end. Returns {"value": …}, or NULL after saying
- * what is wrong. */
+/* Reads the value without the line break at its end. Returns {"value": …}, or NULL after printing an error. */
 static json_t *read_value(struct cli *cli, const char *name)
 {
 	char text[ROOM], *prompt = mem_printf("Value of %s", name);
@@ -56,12 +55,12 @@ static int command_secret_set(struct cli *cli, const struct args *args)
 	json_t *body = read_value(cli, name);
 	if (!body)
 		return CLI_USAGE;
-	json_t *answer = cli_call(cli, body, "PUT /secrets/%s", name);
-	if (value_int(answer, "monitors", 0) > 0)
-		return cli_confirm(cli, answer,
+	json_t *response = cli_call(cli, body, "PUT /secrets/%s", name);
+	if (value_int(response, "monitors", 0) > 0)
+		return cli_confirm(cli, response,
 			"Secret %s has a new value; the probes that vote on its monitors (%s) get it now.",
-			name, value_text(answer, "monitors", "?"));
-	return cli_confirm(cli, answer,
+			name, value_text(response, "monitors", "?"));
+	return cli_confirm(cli, response,
 		"Secret %s is stored. Monitors and channels refer to it as {secret: %s}.", name,
 		name);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Secrets that a person hands over on standard input, by typing them or from a file. */
+/* Reads secrets from standard input, which is a terminal or a file. */
 #include "cli/commands/cli.h"
 #include "proto/base/file.h"
 #include "proto/base/terminal.h"
@@ -7,7 +7,7 @@
 #include <termios.h>
 #include <unistd.h>
 
-/* A line that is typed, without showing it. */
+/* Reads a line from the terminal, with echo turned off. */
 static ssize_t read_typed(struct cli *cli, const char *prompt, char *out, size_t room)
 {
 	struct termios before, silent;

@@ -51,7 +51,7 @@ struct setup_file {
 	unsigned mode;
 	const char *text;
 };
-/* Ends with a zero row. Only the static command line has others; see setup_files.c. */
+/* Ends with a zero row, which is the only row except in the static build; see setup_files.c. */
 extern const struct setup_file setup_files[];
 
 /* Gives the static programs their users, directories and units, and restarts the services that run
@@ -72,7 +72,7 @@ bool setup_address_is_valid(const char *text);
 /* ---- setup_probe.c */
 
 /* Makes the probe of this machine join and vote. REGION may be NULL. LOCAL is from
- * setup_coordinator(). A probe keeps its token unless the coordinator refuses that. */
+ * setup_coordinator(). A probe keeps its token unless the coordinator rejects it. */
 int setup_probe(struct cli *cli, const char *region, const char *local);
 
 #endif

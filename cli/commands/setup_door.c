@@ -111,7 +111,7 @@ static const char *find_address(const json_t *conf, const char *given)
 	return NULL;
 }
 
-/* This file tells a detected address from a given one, which may be that of a router. */
+/* This file distinguishes a detected address from a given one, which may be that of a router. */
 static char *detected_path(const json_t *conf)
 {
 	return mem_printf("%s/setup.json", value_text(conf, "state_dir", "/var/lib/" UNIT));
@@ -129,7 +129,7 @@ static bool is_outdated(struct cli *cli, const json_t *conf, const char *address
 	return detected && !setup_is_own(address);
 }
 
-static int note_origin(
+static int record_address_origin(
 	struct cli *cli, const json_t *conf, const struct door_plan *plan, const char *given)
 {
 	char *path = detected_path(conf);
@@ -433,7 +433,7 @@ int setup_coordinator(struct cli *cli, const char *address, char **local)
 	if (restart)
 		status = apply_plan(cli, conf, &plan, running);
 	if (status == CLI_OK)
-		status = note_origin(cli, conf, &plan, address);
+		status = record_address_origin(cli, conf, &plan, address);
 	if (status == CLI_OK)
 		status = add_wake_after(cli, conf);
 	if (status == CLI_OK && !(cli->client = open_local(conf, cli->err)))

@@ -63,7 +63,7 @@ static char *readdressed(const char *line, const char *address)
 	return result ? result : mem_strdup(line);
 }
 
-/* Takes CREDENTIALS, a response with a join string. */
+/* Takes ownership of CREDENTIALS, a response with a join string. */
 static int join(struct cli *cli, const struct local_probe *local, json_t *credentials)
 {
 	if (!credentials)

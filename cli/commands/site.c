@@ -13,7 +13,7 @@
 
 #define FILE_MAX_BYTES ((size_t)1024 * 1024)
 
-static int complain(FILE *err, const char *path)
+static int report_write_error(FILE *err, const char *path)
 {
 	fprintf(err, "quorate: cannot write %s: %s\n", path, strerror(errno));
 	return -1;
@@ -77,14 +77,14 @@ int site_write(const char *folder, const json_t *files, FILE *err)
 	int rc = 0;
 
 	if (mkdir(folder, 0755) == -1 && errno != EEXIST)
-		return complain(err, folder);
+		return report_write_error(err, folder);
 	json_object_foreach ((json_t *)(uintptr_t)files, name, text) {
 		char *path = mem_printf("%s/%s", folder, name);
 		if (strchr(name, '/') ||
-			!json_is_string(text)) /* no coordinator of ours says that */
-			rc = (errno = EINVAL, complain(err, path));
+			!json_is_string(text)) /* a real coordinator never sends this */
+			rc = (errno = EINVAL, report_write_error(err, path));
 		else if (file_replace_text(path, json_string_value(text), 0666, 0) == -1)
-			rc = complain(err, path);
+			rc = report_write_error(err, path);
 		free(path);
 	}
 	return files && remove_outdated(folder, files, err) == -1 ? -1 : rc;
@@ -114,7 +114,7 @@ int site_remove(const char *folder, const json_t *files, FILE *err)
 
 /* ---- old files */
 
-/* The style in the file knows the class `stale`. */
+/* Replaces PLAIN with STALE in the file, whose style sheet defines the class `stale`. Returns 1 if it did. */
 static int mark(const char *path, const char *plain, const char *stale)
 {
 	char *text = file_read_text(path, 0, FILE_MAX_BYTES),
@@ -146,7 +146,7 @@ static int mark_if_old(const char *folder, const char *name, int64_t cutoff_wall
 	return n;
 }
 
-int site_grow_old(const char *folder, int64_t age_ms, int64_t now_wall_ms)
+int site_mark_stale(const char *folder, int64_t age_ms, int64_t now_wall_ms)
 {
 	DIR *dir = opendir(folder);
 	int n = 0;

@@ -29,7 +29,7 @@ static const json_t *find_notice(const json_t *page, const char *text, size_t *n
 	return found;
 }
 
-/* The notice that the two operands name, a new reference; NULL after saying why not. NEWEST: a title may be ambiguous. */
+/* The notice that the two operands name, a new reference; NULL after printing an error. NEWEST: a title may be ambiguous. */
 static json_t *fetch_notice(struct cli *cli, const struct args *args, bool newest)
 {
 	json_t *page = cli_call(cli, NULL, "GET /status-pages/%s", args->operand[0]);
@@ -100,7 +100,7 @@ static const json_t *find_updated(const json_t *page, const char *text)
 	return NULL;
 }
 
-/* BEFORE and AFTER are the page around a post to TEXT. */
+/* BEFORE and AFTER are the page before and after a post to TEXT. */
 static void note_posted(
 	struct cli *cli, const json_t *before, const json_t *after, const char *text)
 {
@@ -126,7 +126,7 @@ static void note_posted(
 			value_text(earlier, "id", "?"));
 }
 
-/* Takes BODY. Only --end may create a resolved notice, as it did in version 0.3. */
+/* Takes ownership of BODY. Only --end may create a resolved notice, as it did in version 0.3. */
 static int post_notice(struct cli *cli, const json_t *page, json_t *body)
 {
 	const char *name = cli->args->operand[0], *text = cli->args->operand[1];

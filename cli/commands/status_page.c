@@ -18,14 +18,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define OLD_MS         300000
+#define STALE_AFTER_MS 300000
 #define FILES_IN_PART  100 /* of incidents, in a response that is not the last */
 #define LOGO_MAX_BYTES 32768
 #define A_SYNTAX       "accepted: NAME=service:SERVICE, NAME=monitor:MONITOR or NAME=label:NAME=VALUE"
 
 /* ---- components */
 
-/* The component NAME of LIST, which is made if it is missing. Borrowed. */
+/* The component NAME of LIST, which is created if it is missing. Borrowed. */
 static json_t *component_of(json_t *list, const char *name)
 {
 	if (!item_with(list, "name", name))
@@ -52,12 +52,12 @@ static bool add_part(json_t *component, const char *kind, const char *value)
 	return true;
 }
 
-/* TEXT: "Booking form=monitor:form". Returns -1 after saying what is accepted. */
+/* TEXT: "Booking form=monitor:form". Returns -1 after printing an error. */
 static int add_component(struct cli *cli, json_t *list, const char *text)
 {
 	const char *equal = strchr(text, '='), *colon = equal ? strchr(equal, ':') : NULL;
 	char *name, *kind;
-	bool fine;
+	bool valid;
 
 	if (!colon || equal == text) {
 		(void)cli_usage(cli, "--component: '%s' is not accepted; " A_SYNTAX, text);
@@ -65,12 +65,12 @@ static int add_component(struct cli *cli, json_t *list, const char *text)
 	}
 	name = mem_strndup(text, (size_t)(equal - text));
 	kind = mem_strndup(equal + 1, (size_t)(colon - equal - 1));
-	fine = add_part(component_of(list, name), kind, colon + 1);
+	valid = add_part(component_of(list, name), kind, colon + 1);
 	free(name);
 	free(kind);
-	if (!fine)
+	if (!valid)
 		(void)cli_usage(cli, "--component: '%s' is not accepted; " A_SYNTAX, text);
-	return fine ? 0 : -1;
+	return valid ? 0 : -1;
 }
 
 /* ---- settings */
@@ -161,7 +161,7 @@ static int set_groups(struct cli *cli, json_t *components)
 	return 0;
 }
 
-/* Adds what the options say to BODY. Returns -1 after saying what is wrong. */
+/* Adds the values of the options to BODY. Returns -1 after printing an error. */
 static int read_options(struct cli *cli, const struct args *args, json_t *body)
 {
 	const char *text;
@@ -194,8 +194,8 @@ static int read_options(struct cli *cli, const struct args *args, json_t *body)
 	return rc == 0 ? set_groups(cli, json_object_get(body, "components")) : -1;
 }
 
-/* Says which components have no monitor: a wrong word, most likely. */
-static void tell_empty(struct cli *cli, const json_t *page)
+/* Warns of components without a monitor, which usually means a typing error. */
+static void warn_of_empty_components(struct cli *cli, const json_t *page)
 {
 	const json_t *component;
 	size_t i;
@@ -213,14 +213,14 @@ void status_page_warn_empty(struct cli *cli, const char *name)
 {
 	json_t *page = cli_call(cli, NULL, "GET /status-pages/%s", name);
 
-	tell_empty(cli, page);
+	warn_of_empty_components(cli, page);
 	json_decref(page);
 }
 
 static void print_page(struct cli *cli, const json_t *page)
 {
 	text_printf(cli->out, "%s\n", value_text(page, "url", "?"));
-	tell_empty(cli, page);
+	warn_of_empty_components(cli, page);
 }
 
 static int command_status_page_add(struct cli *cli, const struct args *args)
@@ -253,7 +253,7 @@ static int command_status_page_set(struct cli *cli, const struct args *args UNUS
 	return change_run(cli, &(struct cli_change){.apply = set_cb, .print = show_changed});
 }
 
-/* ---- looking */
+/* ---- lists */
 
 static int count_open(const json_t *page)
 {
@@ -298,9 +298,9 @@ static void add_badge_row(struct table *t, const json_t *badge)
 	table_add(t, value_text(badge, "url", NULL));
 }
 
-/* ---- another host */
+/* ---- exporting to another web server */
 
-/* All files of the page NAME, a new reference; NULL after saying why not. */
+/* All files of the page NAME, a new reference; NULL after printing an error. */
 static json_t *fetch_files(struct cli *cli, const char *name)
 {
 	json_t *files = cli_call(cli, NULL, "GET /status-pages/%s/files", name);
@@ -332,7 +332,7 @@ static int with_files(struct cli *cli, const char *name, const char *folder,
 	return rc;
 }
 
-/* Nobody finds a private page by chance, so it is written only if somebody names it, and a copy from its public time is removed. */
+/* A private page must not be found by chance, so it is exported only when it is named. A copy from the time when it was public is removed. */
 static int export_all(struct cli *cli, const char *folder)
 {
 	json_t *list = cli_list(cli, 0, "GET /status-pages"), *page;
@@ -352,18 +352,18 @@ static int export_all(struct cli *cli, const char *folder)
 	return rc;
 }
 
-/* The pages that were exported to FOLDER before, one in it or several below it, must not stay green. */
-static void grow_old(struct cli *cli, const char *folder)
+/* Marks earlier exports as stale, so that they do not stay green: one page in FOLDER, or several below it. */
+static void mark_exports_stale(struct cli *cli, const char *folder)
 {
 	int64_t now_wall_ms = clock_wall_ms();
-	int n = site_grow_old(folder, OLD_MS, now_wall_ms);
+	int n = site_mark_stale(folder, STALE_AFTER_MS, now_wall_ms);
 	struct dirent **entry = NULL;
 	int found = scandir(folder, &entry, NULL, NULL);
 
 	for (int i = 0; i < found; i++) {
 		char *own = mem_printf("%s/%s", folder, entry[i]->d_name);
 		if (entry[i]->d_name[0] != '.')
-			n += site_grow_old(own, OLD_MS, now_wall_ms);
+			n += site_mark_stale(own, STALE_AFTER_MS, now_wall_ms);
 		free(own);
 		free(entry[i]);
 	}
@@ -380,7 +380,7 @@ static int command_status_page_export(struct cli *cli, const struct args *args)
 	int rc = name ? with_files(cli, name, folder, site_write) : export_all(cli, folder);
 
 	if (rc == -1)
-		grow_old(cli, folder);
+		mark_exports_stale(cli, folder);
 	return rc == -1 ? CLI_FAILED : CLI_OK;
 }
 

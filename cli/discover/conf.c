@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The table of discover.yml. */
+/* The schema of discover.yml. */
 #include "cli/discover/conf.h"
 
 #include "cli/discover/template.h"
@@ -10,8 +10,8 @@
 
 #include <string.h>
 
-#define SOURCES_MAX     100
-#define NAME_ROOM_BYTES 40 /* the monitors' source and external_id begin with it */
+#define SOURCES_MAX           100
+#define SOURCE_NAME_MAX_BYTES 40 /* the monitors' source and external_id begin with it */
 
 static int check_name(const void *value, const char **why)
 {
@@ -74,7 +74,7 @@ static const struct field_custom template_custom = {.decode = template_decode,
 // clang-format off
 #define OF(member) offsetof(struct discover_source, member)
 static const struct field source_fields[] = {
-	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = NAME_ROOM_BYTES,
+	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = SOURCE_NAME_MAX_BYTES,
 		.check = check_name, .doc = "Its name. The monitors have the source discover/NAME."},
 	{.name = "file_sd", .type = FIELD_STRINGS, .offset = OF(file_sd), .max = 100,
 		.doc = "Files of targets, JSON or YAML; * and ? are wildcards."},
@@ -102,7 +102,7 @@ static const struct field source_fields[] = {
 #undef OF
 // clang-format on
 
-/* Which check has to see the whole source. */
+/* The validation that involves several fields of a source. */
 static void check_source(const void *object, const char *path, struct problems *problems)
 {
 	const struct discover_source *s = object;

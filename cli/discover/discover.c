@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * quorate discover: reads sources of targets, such as the files of Prometheus, and keeps a monitor for
- * each target. Once, or for ever as a service.
+ * each target. It runs once, or continuously as a service.
  */
 #include "cli/discover/discover.h"
 
@@ -19,7 +19,7 @@
 #define RETRY_MAX_MS 15000 /* after a failure, unless the interval is shorter */
 
 struct discovery {
-	struct look_options options;
+	struct scan_options options;
 	struct discover_client api;
 	struct discover_conf conf;
 	struct watched_source *sources;
@@ -28,7 +28,7 @@ struct discovery {
 
 /* ---- once */
 
-static void print_counts(struct cli *cli, const char *name, const struct look_counts *c)
+static void print_counts(struct cli *cli, const char *name, const struct scan_counts *c)
 {
 	fprintf(cli->out,
 		"%s: %" PRId64
@@ -39,7 +39,7 @@ static void print_counts(struct cli *cli, const char *name, const struct look_co
 	fputc('\n', cli->out);
 }
 
-static json_t *counts_json(const char *name, const struct look_counts *c, bool worked)
+static json_t *counts_json(const char *name, const struct scan_counts *c, bool worked)
 {
 	return json_pack("{s:s, s:b, s:I, s:i, s:i, s:i, s:i, s:i, s:i}", "source", name, "worked",
 		worked, "targets", (json_int_t)c->targets, "created", c->created, "updated",
@@ -48,11 +48,11 @@ static json_t *counts_json(const char *name, const struct look_counts *c, bool w
 }
 
 /* A source that fails does not keep the others from being read. */
-static int look_once(struct discovery *d)
+static int scan_once(struct discovery *d)
 {
 	struct cli *cli = d->options.cli;
 	json_t *all = json_array();
-	struct look_counts counts;
+	struct scan_counts counts;
 	int status = CLI_OK;
 
 	for (size_t i = 0; i < d->n; i++) {
@@ -72,7 +72,7 @@ static int look_once(struct discovery *d)
 	return status;
 }
 
-/* ---- for ever */
+/* ---- continuously */
 
 static void sleep_until(int64_t at_ms)
 {
@@ -83,8 +83,8 @@ static void sleep_until(int64_t at_ms)
 		nanosleep(&pause, NULL);
 }
 
-/* Several such programs do not ask at the same moment for long. */
-static int64_t next_look_at_ms(const struct watched_source *source, bool worked)
+/* The jitter keeps several instances from polling in step. */
+static int64_t next_scan_at_ms(const struct watched_source *source, bool worked)
 {
 	int64_t ms = source->conf->interval_ms;
 
@@ -101,9 +101,9 @@ static bool lacks_source(const struct discovery *d)
 	return true;
 }
 
-static int look_for_ever(struct discovery *d, bool require_source)
+static int scan_continuously(struct discovery *d, bool require_source)
 {
-	struct look_counts counts;
+	struct scan_counts counts;
 
 	log_info("discover.started sources=%zu coordinator=%s", d->n,
 		log_quote(client_url(d->api.client)));
@@ -115,28 +115,28 @@ static int look_for_ever(struct discovery *d, bool require_source)
 				next = &d->sources[i];
 		sleep_until(next->next_at_ms);
 		bool worked = discover_sync(next, &d->options, &counts) == 0;
-		next->next_at_ms = next_look_at_ms(next, worked);
+		next->next_at_ms = next_scan_at_ms(next, worked);
 	}
 	return cli_fail(d->options.cli, "discover: no source could be read");
 }
 
 /* ---- the command */
 
-static void take(const char **setting, const char *value)
+static void set_if_unset(const char **setting, const char *value)
 {
 	*setting = *setting ? *setting : value;
 }
 
-/* The command line goes before the file, and the file before the environment. */
+/* The command line overrides the file, and the file overrides the environment. */
 static int connect_to(struct discovery *d)
 {
 	struct client_options to = cli_connection(d->options.cli);
 
-	take(&to.url, d->conf.url);
-	take(&to.key_file, d->conf.key_file);
-	take(&to.pin, d->conf.pin);
-	take(&to.ca, d->conf.ca);
-	d->api.patient = d->options.once;
+	set_if_unset(&to.url, d->conf.url);
+	set_if_unset(&to.key_file, d->conf.key_file);
+	set_if_unset(&to.pin, d->conf.pin);
+	set_if_unset(&to.ca, d->conf.ca);
+	d->api.retry_unreachable = d->options.once;
 	return discover_client_open(&d->api, &to, d->options.cli->err);
 }
 
@@ -183,7 +183,7 @@ static int command_discover(struct cli *cli, const struct args *args)
 	if (status == CLI_OK && !d.options.once)
 		status = cli_check_unused(cli);
 	if (status == CLI_OK)
-		status = d.options.once ? look_once(&d) : look_for_ever(&d, require_source);
+		status = d.options.once ? scan_once(&d) : scan_continuously(&d, require_source);
 	clear(&d);
 	return status;
 }

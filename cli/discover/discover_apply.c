@@ -9,11 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PART_MONITORS 500 /* in one request: another client's requests come in between */
+#define PART_MONITORS 500 /* per request, so that requests of other clients are served in between */
 #define PART_BYTES    (2 << 20)
-#define REFUSALS_MAX  5 /* so often a part is sent again without what was refused */
+#define RESENDS_MAX   5 /* how often a part is resent without its rejected monitors */
 
-/* ---- what the coordinator has already taken */
+/* ---- what the coordinator has already accepted */
 
 static json_int_t digest_of(const json_t *monitor)
 {
@@ -24,23 +24,23 @@ static json_int_t digest_of(const json_t *monitor)
 	return (json_int_t)digest;
 }
 
-static bool was_sent(const struct look *look, const json_t *monitor)
+static bool was_sent(const struct scan *scan, const json_t *monitor)
 {
 	const json_t *digest =
-		json_object_get(look->source->sent, value_text(monitor, "external_id", ""));
+		json_object_get(scan->source->sent, value_text(monitor, "external_id", ""));
 
 	return digest && json_integer_value(digest) == digest_of(monitor);
 }
 
-static void remember_sent(struct look *look, const json_t *monitor)
+static void remember_sent(struct scan *scan, const json_t *monitor)
 {
-	if (!look->source->sent)
-		look->source->sent = json_object();
-	json_object_set_new(look->source->sent, value_text(monitor, "external_id", ""),
+	if (!scan->source->sent)
+		scan->source->sent = json_object();
+	json_object_set_new(scan->source->sent, value_text(monitor, "external_id", ""),
 		json_integer(digest_of(monitor)));
 }
 
-void look_forget_sent(struct watched_source *source)
+void scan_forget_sent(struct watched_source *source)
 {
 	json_decref(source->sent);
 	source->sent = NULL;
@@ -48,23 +48,23 @@ void look_forget_sent(struct watched_source *source)
 
 /* ---- in parts */
 
-static void count_item(struct look *look, const json_t *item)
+static void count_item(struct scan *scan, const json_t *item)
 {
 	const char *kind = value_text(item, "kind", ""), *name = value_text(item, "name", "?");
 
 	if (strcmp(kind, "create") == 0) {
-		look->counts->created++;
-		look_show(look, STYLE_GOOD, "+ create     ", name);
+		scan->counts->created++;
+		scan_print_change(scan, STYLE_GOOD, "+ create     ", name);
 	} else if (strcmp(kind, "update") == 0) {
-		look->counts->updated++;
-		look_show(look, STYLE_WARNING, "~ update     ", name);
+		scan->counts->updated++;
+		scan_print_change(scan, STYLE_WARNING, "~ update     ", name);
 	}
 }
 
-/* Takes out of PART what the coordinator does not accept. Returns false if it names no monitor. */
-static bool drop_refused(struct look *look, json_t *part, const json_t *answer)
+/* Removes the monitors that the coordinator has rejected from PART. Returns false if the errors name no monitor. */
+static bool drop_rejected(struct scan *scan, json_t *part, const json_t *response)
 {
-	const json_t *errors = value_at(answer, "errors"), *error;
+	const json_t *errors = value_at(response, "errors"), *error;
 	size_t i, before = json_array_size(part), last = SIZE_MAX;
 
 	/* From the end, so that the numbers of the others stay valid; the errors are in order. */
@@ -75,7 +75,7 @@ static bool drop_refused(struct look *look, json_t *part, const json_t *answer)
 
 		if (at >= json_array_size(part) || at >= last)
 			continue;
-		look_refuse_target(look, value_text(json_array_get(part, at), "name", "?"),
+		scan_reject_target(scan, value_text(json_array_get(part, at), "name", "?"),
 			value_text(error, "message", "?"));
 		json_array_remove(part, at);
 		last = at;
@@ -83,37 +83,37 @@ static bool drop_refused(struct look *look, json_t *part, const json_t *answer)
 	return json_array_size(part) < before;
 }
 
-/* Applies PART. What is refused is left out, so that one wrong target does not keep all others away. */
-static int apply_part(struct look *look, json_t *part, char why[DISCOVER_WHY_SIZE])
+/* Applies PART. Rejected monitors are left out, so that one invalid target does not block the others. */
+static int apply_part(struct scan *scan, json_t *part, char why[DISCOVER_WHY_SIZE])
 {
-	json_t *body = json_pack("{s:O, s:s, s:b, s:b}", "monitors", part, "source", look->name,
-		"own_only", 1, "dry_run", look->options->dry_run);
+	json_t *body = json_pack("{s:O, s:s, s:b, s:b}", "monitors", part, "source", scan->name,
+		"own_only", 1, "dry_run", scan->options->dry_run);
 	const json_t *item;
-	json_t *answer = NULL;
+	json_t *response = NULL;
 	int status = 0;
 	size_t i;
 
 	for (int tries = 0; json_array_size(part) > 0; tries++) {
 		status = discover_client_request(
-			look->options->api, "POST", "/api/v1/apply", body, &answer, why);
-		if (status != 422 || !drop_refused(look, part, answer))
+			scan->options->api, "POST", "/api/v1/apply", body, &response, why);
+		if (status != 422 || !drop_rejected(scan, part, response))
 			break;
 		/* Something is wrong with all of them, for example a region that does not exist. */
-		if (tries == REFUSALS_MAX) {
-			look->hopeless = true;
+		if (tries == RESENDS_MAX) {
+			scan->mostly_rejected = true;
 			reader_fail(why,
 				"the coordinator rejected too many monitors; the others were not sent");
 			break;
 		}
-		json_decref(answer);
-		answer = NULL;
+		json_decref(response);
+		response = NULL;
 	}
-	json_array_foreach (value_at(status == 200 ? answer : NULL, "items"), i, item)
-		count_item(look, item);
+	json_array_foreach (value_at(status == 200 ? response : NULL, "items"), i, item)
+		count_item(scan, item);
 	json_array_foreach (part, i, item)
-		if (status == 200 && !look->options->dry_run)
-			remember_sent(look, item);
-	json_decref(answer);
+		if (status == 200 && !scan->options->dry_run)
+			remember_sent(scan, item);
+	json_decref(response);
 	json_decref(body);
 	return status == 200 || json_array_size(part) == 0 ? 0 : -1;
 }
@@ -125,29 +125,29 @@ static void keep_external_id(json_t *monitor, const struct known_monitor *known)
 		json_object_set_new(monitor, "external_id", json_string(known->external_id));
 }
 
-int look_apply(struct look *look, char why[DISCOVER_WHY_SIZE])
+int scan_apply(struct scan *scan, char why[DISCOVER_WHY_SIZE])
 {
 	json_t *part = json_array();
 	size_t size_bytes = 0;
 	int result = 0;
 
-	for (size_t i = 0; i < look->made.n && result == 0; i++) {
-		json_t *monitor = look->made.item[i].monitor;
+	for (size_t i = 0; i < scan->made.n && result == 0; i++) {
+		json_t *monitor = scan->made.item[i].monitor;
 
-		keep_external_id(monitor, look->wanted[i].known);
-		if (look->made.item[i].valid &&
-			!(look->wanted[i].known && was_sent(look, monitor))) {
+		keep_external_id(monitor, scan->wanted[i].known);
+		if (scan->made.item[i].valid &&
+			!(scan->wanted[i].known && was_sent(scan, monitor))) {
 			json_array_append(part, monitor);
 			size_bytes += json_dumpb(monitor, NULL, 0, JSON_COMPACT);
 		}
 		if (json_array_size(part) < PART_MONITORS && size_bytes < PART_BYTES)
 			continue;
-		result = apply_part(look, part, why);
+		result = apply_part(scan, part, why);
 		json_array_clear(part);
 		size_bytes = 0;
 	}
 	if (result == 0 && json_array_size(part) > 0)
-		result = apply_part(look, part, why);
+		result = apply_part(scan, part, why);
 	json_decref(part);
 	return result;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Speaks to the coordinator, one request at a time. Others may change monitors meanwhile, and the
- * coordinator may restart: both are tried again, each time after twice the wait. */
+/* Sends requests to the coordinator, one at a time. Others may change monitors meanwhile, and
+ * the coordinator may restart: in both cases the request is retried with exponential backoff. */
 #include "cli/discover/discover.h"
 
 #include "proto/base/mem.h"
@@ -11,20 +11,20 @@
 #include <string.h>
 #include <time.h>
 
-#define TRIES_BUSY    7 /* about 12 s in all */
-#define TRIES_AWAY    4 /* about 1.5 s */
-#define WAIT_FIRST_MS 200
+#define TRIES_BUSY        7 /* about 12 s in all */
+#define TRIES_UNREACHABLE 4 /* about 1.5 s */
+#define WAIT_FIRST_MS     200
 
 int discover_client_open(
 	struct discover_client *api, const struct client_options *options, FILE *err)
 {
-	api->words = open_memstream(&api->said, &api->said_bytes);
+	api->words = open_memstream(&api->error_text, &api->error_bytes);
 	ensure(api->words);
 	api->client = client_open(options, api->words);
 	if (api->client)
 		return 0;
 	fflush(api->words);
-	fputs(api->said, err);
+	fputs(api->error_text, err);
 	discover_client_close(api);
 	return -1;
 }
@@ -34,20 +34,21 @@ void discover_client_close(struct discover_client *api)
 	client_close(api->client);
 	if (api->words)
 		fclose(api->words);
-	free(api->said);
+	free(api->error_text);
 	*api = (struct discover_client){0};
 }
 
-/* Moves the first line that the client has said to WHY, without its "quorate: ". */
-static void take_words(struct discover_client *api, char why[DISCOVER_WHY_SIZE])
+/* Moves the first line of the client's error messages to WHY, without its "quorate: ". */
+static void move_error_message(struct discover_client *api, char why[DISCOVER_WHY_SIZE])
 {
 	static const char name[] = "quorate: ";
-	const char *said;
+	const char *error_text;
 
 	fputc('\0', api->words);
 	fflush(api->words);
-	said = api->said + (strncmp(api->said, name, strlen(name)) == 0 ? strlen(name) : 0);
-	snprintf(why, DISCOVER_WHY_SIZE, "%.*s", (int)strcspn(said, "\n"), said);
+	error_text = api->error_text +
+		     (strncmp(api->error_text, name, strlen(name)) == 0 ? strlen(name) : 0);
+	snprintf(why, DISCOVER_WHY_SIZE, "%.*s", (int)strcspn(error_text, "\n"), error_text);
 	rewind(api->words);
 }
 
@@ -61,31 +62,31 @@ static void wait_before(int try)
 	nanosleep(&pause, NULL);
 }
 
-static bool is_worth_another(const struct discover_client *api, int status, int tries)
+static bool should_retry(const struct discover_client *api, int status, int tries)
 {
 	if (status == -1)
-		return api->patient && tries < TRIES_AWAY;
+		return api->retry_unreachable && tries < TRIES_UNREACHABLE;
 	return (status == 409 || status == 429 || status == 503) && tries < TRIES_BUSY;
 }
 
 int discover_client_request(struct discover_client *api, const char *method, const char *path,
-	const json_t *body, json_t **answer, char why[DISCOVER_WHY_SIZE])
+	const json_t *body, json_t **response, char why[DISCOVER_WHY_SIZE])
 {
 	int status;
 
 	for (int tries = 1;; tries++) {
-		status = client_request(api->client, method, path, body, answer);
-		if (!is_worth_another(api, status, tries))
+		status = client_request(api->client, method, path, body, response);
+		if (!should_retry(api, status, tries))
 			break;
-		take_words(api, why);
-		json_decref(*answer);
+		move_error_message(api, why);
+		json_decref(*response);
 		wait_before(tries);
 	}
 	if (status >= 200 && status <= 299)
 		return status;
 	if (status != -1)
-		client_print_problem(api->client, status, *answer);
-	take_words(api, why);
+		client_print_problem(api->client, status, *response);
+	move_error_message(api, why);
 	return status;
 }
 
@@ -96,8 +97,8 @@ json_t *discover_client_monitors(
 	json_t *list = NULL;
 
 	for (int tries = 1; client_list(api->client, path, 0, &list) == -1; tries++) {
-		take_words(api, why);
-		if (!is_worth_another(api, -1, tries))
+		move_error_message(api, why);
+		if (!should_retry(api, -1, tries))
 			break;
 		wait_before(tries);
 	}

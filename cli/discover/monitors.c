@@ -40,7 +40,7 @@ static json_t *make(const struct discover_source *source, const struct discovere
 }
 
 /* Decodes the monitor as the coordinator will. */
-static bool check(const struct made_monitor *made, made_complain_fn complain, void *arg)
+static bool check(const struct made_monitor *made, made_error_fn on_error, void *arg)
 {
 	struct problems problems = {0};
 	char why[DISCOVER_WHY_SIZE];
@@ -51,12 +51,12 @@ static bool check(const struct made_monitor *made, made_complain_fn complain, vo
 	if (valid)
 		return true;
 	snprintf(why, sizeof(why), "%s: %s", problems.item[0].path, problems.item[0].message);
-	complain(arg, made_text(made, "name"), why);
+	on_error(arg, made_text(made, "name"), why);
 	return false;
 }
 
 void monitors_make(const struct discover_source *source, const struct targets *targets,
-	struct made_monitors *out, made_complain_fn complain, void *arg)
+	struct made_monitors *out, made_error_fn on_error, void *arg)
 {
 	json_t *by_external_id = json_object();
 
@@ -68,7 +68,7 @@ void monitors_make(const struct discover_source *source, const struct targets *t
 		const json_t *earlier = json_object_get(by_external_id, external_id);
 		if (earlier) {
 			if (!json_equal(earlier, made->monitor))
-				complain(arg, made_text(made, "name"),
+				on_error(arg, made_text(made, "name"),
 					"two targets have the same external_id but different "
 					"options; a label in the "
 					"template's external_id can tell them apart");
@@ -76,7 +76,7 @@ void monitors_make(const struct discover_source *source, const struct targets *t
 			continue;
 		}
 		json_object_set(by_external_id, external_id, made->monitor);
-		made->valid = check(made, complain, arg);
+		made->valid = check(made, on_error, arg);
 		out->n++;
 	}
 	json_decref(by_external_id);

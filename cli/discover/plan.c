@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <uthash.h>
 
-/* Finds a known monitor by a text of it. */
+/* An entry of the index of known monitors, by name or by external_id. */
 struct entry {
 	const char *text;
 	struct known_monitor *known;

@@ -31,10 +31,10 @@ struct known_monitor {
 	enum discover_step step;
 };
 
-/* A monitor that a target asks for. */
+/* The monitor that should exist for a target. */
 struct wanted_monitor {
 	const char *name, *external_id;
-	/* The monitor that it already is, perhaps under another external_id; NULL: it is new. */
+	/* The existing monitor that it corresponds to, perhaps under another external_id; NULL: it is new. */
 	const struct known_monitor *known;
 };
 

@@ -28,11 +28,11 @@ int reader_too_large(char why[DISCOVER_WHY_SIZE], const char *name)
 		DISCOVER_BYTES_MAX >> 20);
 }
 
-void reader_forget(struct reader_memory *memory)
+void reader_cache_clear(struct reader_cache *memory)
 {
 	free(memory->etag);
 	free(memory->body);
-	*memory = (struct reader_memory){0};
+	*memory = (struct reader_cache){0};
 }
 
 static int read_all(int fd, struct text *text, char why[DISCOVER_WHY_SIZE])
@@ -86,7 +86,7 @@ static int reader_files(
 	return 0;
 }
 
-int reader_read(const struct discover_source *source, struct reader_memory *memory,
+int reader_read(const struct discover_source *source, struct reader_cache *memory,
 	struct texts *out, char why[DISCOVER_WHY_SIZE])
 {
 	if (source->http_sd)

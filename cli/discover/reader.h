@@ -8,18 +8,18 @@
 #include "cli/discover/targets.h"
 
 /* The last response from a URL. The server sends a new one only if the content has changed. */
-struct reader_memory {
+struct reader_cache {
 	char *etag; /* NULL: the server gave none */
 	char *body;
 };
-void reader_forget(struct reader_memory *memory);
+void reader_cache_clear(struct reader_cache *memory);
 
 /* Reads SOURCE into OUT, which is empty. Returns 0, or -1 and WHY. OUT must be cleared in both cases. */
-MUST_CHECK int reader_read(const struct discover_source *source, struct reader_memory *memory,
+MUST_CHECK int reader_read(const struct discover_source *source, struct reader_cache *memory,
 	struct texts *out, char why[DISCOVER_WHY_SIZE]);
 
 /* The sources other than files. */
-MUST_CHECK int reader_http(const struct discover_source *source, struct reader_memory *memory,
+MUST_CHECK int reader_http(const struct discover_source *source, struct reader_cache *memory,
 	struct texts *out, char why[DISCOVER_WHY_SIZE]);
 MUST_CHECK int reader_program(
 	const struct discover_source *source, struct texts *out, char why[DISCOVER_WHY_SIZE]);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* http_sd: the targets are the answer to a GET. */
+/* http_sd: the targets are the response to a GET. */
 #include "cli/discover/reader.h"
 
 #include "proto/base/credential_file.h"
@@ -20,7 +20,7 @@
 #define ETAG_MAX_BYTES  512
 #define TOKEN_MAX_BYTES 8192
 
-struct answer {
+struct http_sd_response {
 	struct text *text;
 	char etag[ETAG_MAX_BYTES + 1];
 	bool too_large;
@@ -28,16 +28,16 @@ struct answer {
 
 static size_t write_cb(char *data, size_t one, size_t n, void *arg)
 {
-	struct answer *a = arg;
+	struct http_sd_response *a = arg;
 
 	a->too_large = buf_add(&a->text->content, data, one * n) == -1;
 	return a->too_large ? 0 : n;
 }
 
-/* Keeps the ETag of the last answer; each redirect begins another one. */
+/* Keeps the ETag of the last response; each redirect begins another one. */
 static size_t header_cb(char *line, size_t one, size_t n, void *arg)
 {
-	struct answer *a = arg;
+	struct http_sd_response *a = arg;
 	size_t size = one * n;
 
 	if (size > 5 && strncasecmp(line, "HTTP/", 5) == 0)
@@ -84,8 +84,8 @@ static int read_token(
 }
 
 /* Returns the headers, which the caller frees. */
-static struct curl_slist *prepare(
-	CURL *curl, const struct discover_source *source, const char *etag, struct answer *a)
+static struct curl_slist *prepare(CURL *curl, const struct discover_source *source,
+	const char *etag, struct http_sd_response *a)
 {
 	struct curl_slist *headers = curl_slist_append(NULL, "Accept: application/json");
 	char *condition = etag ? mem_printf("If-None-Match: %s", etag) : NULL;
@@ -106,8 +106,8 @@ static struct curl_slist *prepare(
 	return headers;
 }
 
-static int take_answer(long status, const struct answer *a, struct reader_memory *memory,
-	char why[DISCOVER_WHY_SIZE])
+static int handle_http_response(long status, const struct http_sd_response *a,
+	struct reader_cache *memory, char why[DISCOVER_WHY_SIZE])
 {
 	if (status == 304 && memory->body) {
 		buf_reset(&a->text->content);
@@ -117,7 +117,7 @@ static int take_answer(long status, const struct answer *a, struct reader_memory
 	if (status != 200)
 		return reader_fail(
 			why, "%s responded with status %ld; accepted: 200", a->text->name, status);
-	reader_forget(memory);
+	reader_cache_clear(memory);
 	if (a->etag[0]) {
 		memory->etag = mem_strdup(a->etag);
 		memory->body = mem_strdup(buf_text(&a->text->content));
@@ -125,7 +125,7 @@ static int take_answer(long status, const struct answer *a, struct reader_memory
 	return 0;
 }
 
-static int get(CURL *curl, const struct answer *a, struct reader_memory *memory,
+static int get(CURL *curl, const struct http_sd_response *a, struct reader_cache *memory,
 	char why[DISCOVER_WHY_SIZE])
 {
 	char problem[CURL_ERROR_SIZE] = "";
@@ -141,14 +141,14 @@ static int get(CURL *curl, const struct answer *a, struct reader_memory *memory,
 		return reader_fail(why, "%s: %s", a->text->name,
 			*problem ? problem : curl_easy_strerror(code));
 	curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
-	return take_answer(status, a, memory, why);
+	return handle_http_response(status, a, memory, why);
 }
 
-int reader_http(const struct discover_source *source, struct reader_memory *memory,
+int reader_http(const struct discover_source *source, struct reader_cache *memory,
 	struct texts *out, char why[DISCOVER_WHY_SIZE])
 {
 	char token[INPUT_ROOM(TOKEN_MAX_BYTES)];
-	struct answer a = {.text = texts_add(out, source->http_sd)};
+	struct http_sd_response a = {.text = texts_add(out, source->http_sd)};
 	CURL *curl = http_request_new(
 		&(struct http_call){.url = source->http_sd, .trusts_ca_directory = true});
 	struct curl_slist *headers = prepare(curl, source, memory->body ? memory->etag : NULL, &a);

@@ -23,7 +23,7 @@
 struct program {
 	const char *name;
 	pid_t pid;
-	int output, ended; /* a pipe; what becomes readable when the process has ended */
+	int output, ended; /* the pipe from its standard output; its pidfd */
 	int64_t deadline_at_ms;
 };
 
@@ -51,7 +51,7 @@ static int start(
 
 /* Reads until the program has ended and what it printed is read. A process that it has left behind
  * may hold the pipe open, and is not waited for. */
-static int listen_to(struct program *p, struct text *text, char why[DISCOVER_WHY_SIZE])
+static int read_output(struct program *p, struct text *text, char why[DISCOVER_WHY_SIZE])
 {
 	struct pollfd fds[] = {
 		{.fd = p->output, .events = POLLIN}, {.fd = p->ended, .events = POLLIN}};
@@ -88,7 +88,7 @@ int reader_program(
 
 	if (start(&p, source, why) == -1)
 		return -1;
-	result = listen_to(&p, texts_add(out, p.name), why);
+	result = read_output(&p, texts_add(out, p.name), why);
 	texts_end(out);
 	kill(-p.pid, SIGKILL);
 	while (waitpid(p.pid, &status, 0) == -1 && errno == EINTR)

@@ -55,7 +55,7 @@ struct place {
 };
 
 PRINTF_LIKE(3, 4)
-static int refuse(const struct place *at, const char *path, const char *format, ...)
+static int fail_at(const struct place *at, const char *path, const char *format, ...)
 {
 	char text[256];
 	int line, column;
@@ -76,9 +76,9 @@ static int add_target(struct targets *targets, const json_t *address, const json
 	const char *text = json_string_value(address);
 
 	if (!text || !*text)
-		return refuse(at, path, "accepted: a string such as \"shop.example.com:443\"");
+		return fail_at(at, path, "accepted: a string such as \"shop.example.com:443\"");
 	if (targets->n == targets->max)
-		return refuse(at, path, "more than %zu targets, which is the limit (max_targets)",
+		return fail_at(at, path, "more than %zu targets, which is the limit (max_targets)",
 			targets->max);
 	if (targets->n == targets->room) {
 		targets->room = targets->room ? 2 * targets->room : 64;
@@ -95,10 +95,10 @@ static int check_labels(const json_t *labels, const struct place *at, const char
 	json_t *value;
 
 	if (labels && !json_is_object(labels))
-		return refuse(at, path, "accepted: an object of strings, {name: value}");
+		return fail_at(at, path, "accepted: an object of strings, {name: value}");
 	json_object_foreach ((json_t *)(uintptr_t)labels, name, value) {
 		if (json_is_object(value) || json_is_array(value))
-			return refuse(at, path, "the value of '%.64s' is not a string", name);
+			return fail_at(at, path, "the value of '%.64s' is not a string", name);
 	}
 	return 0;
 }
@@ -121,7 +121,7 @@ static int add_group(struct targets *targets, const json_t *group, const struct 
 
 	snprintf(path, sizeof(path), "[%zu]", i);
 	if (!json_is_array(list) && !is_without_targets(group))
-		return refuse(at, path,
+		return fail_at(at, path,
 			"accepted: an object {targets: [\"HOST:PORT\", ...], labels: {...}}");
 	snprintf(path, sizeof(path), "[%zu].labels", i);
 	labels = json_is_null(labels) ? NULL : labels;
@@ -154,7 +154,7 @@ static int add_text(struct targets *targets, const struct text *text, char why[D
 	json_array_append(targets->documents, yaml_root(doc));
 	/* A file without any value is read as an empty object. */
 	if (!json_is_array(root) && !(json_is_object(root) && json_object_size(root) == 0))
-		result = refuse(
+		result = fail_at(
 			&at, "", "accepted: a list of groups [{targets: [...], labels: {...}}]");
 	json_array_foreach (root, i, group)
 		if (result == 0)

@@ -23,8 +23,8 @@ struct placeholder {
 	size_t size_bytes; /* with the braces */
 };
 
-/* Whether a placeholder begins at TEXT, be it one that exists or not. Braces of JSON, of regular
- * expressions and the like look different: a small letter follows "{", then only letters. */
+/* Whether a placeholder, known or not, begins at TEXT. Its "{" is followed by lowercase letters,
+ * which distinguishes it from the braces of JSON and of regular expressions. */
 static bool find_placeholder(const char *text, struct placeholder *out)
 {
 	const char *end = text + 1;
@@ -60,8 +60,7 @@ static bool is_known(const struct placeholder *p)
 static void add(struct buf *out, const char *text, size_t size_bytes)
 {
 	if (buf_add(out, text, size_bytes) == -1)
-		buf_reset(
-			out); /* nobody wants a text of a megabyte: it is empty, and so is left out */
+		buf_reset(out); /* a string over 1 MiB is useless, so discard its content */
 }
 
 static void add_label(
@@ -234,7 +233,7 @@ static bool is_about_name(const struct problem *problem)
 	       strncmp(problem->message, "not an option", 13) == 0;
 }
 
-/* Reports what is wrong with the monitor of an invented target, unless the value comes from the target. */
+/* Reports the problems of the monitor for a sample target, except in values that come from the target. */
 static void check_monitor(const json_t *template, const struct discovered_target *sample,
 	const char *path, struct problems *problems)
 {

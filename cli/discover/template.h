@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Makes a monitor of a target: a copy of the template in which {address}, {host}, {port} and
- * {label NAME} are replaced. Only texts of the template are looked at, and each becomes one text
- * again. So what stands in a label can neither add an option nor end a quotation.
+ * Generates a monitor from a target: a copy of the template in which {address}, {host}, {port}
+ * and {label NAME} are replaced. Only the strings of the template are expanded, and each stays
+ * one string. So the value of a label can neither add an option nor end a quotation.
  */
 #ifndef QUORATE_DISCOVER_TEMPLATE_H
 #define QUORATE_DISCOVER_TEMPLATE_H

@@ -56,10 +56,10 @@ int gate_select(struct cli *cli, struct gate *gate);
 
 /* ---- judge.c */
 /* Sets the outcome and the summary of TEST from its trial. */
-void gate_judge(struct gate_test *test, bool strict);
+void gate_evaluate(struct gate_test *test, bool strict);
 /* Describes the value that the region of VOTE saw for expect.same. Returns an allocated string,
  * or NULL if that does not apply. */
-char *gate_value_words(const json_t *vote);
+char *gate_describe_value(const json_t *vote);
 void gate_count(const struct gate *gate, size_t count[OUTCOME_COUNT]);
 
 /* ---- attempts.c */

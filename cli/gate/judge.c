@@ -15,7 +15,7 @@ struct votes {
 	bool differ, lack_value;
 };
 
-static bool says(const json_t *vote, enum verdict verdict)
+static bool has_verdict(const json_t *vote, enum verdict verdict)
 {
 	return text_same(value_text(vote, "verdict", NULL), verdict_names[verdict]);
 }
@@ -28,8 +28,9 @@ static bool counts(const json_t *vote)
 /* The value of expect.same; NULL if the monitor has none, or the check has failed. */
 static const json_t *value_of(const json_t *vote)
 {
-	return says(vote, VERDICT_UP) || says(vote, VERDICT_WARNING) ? value_at(vote, "value")
-								     : NULL;
+	return has_verdict(vote, VERDICT_UP) || has_verdict(vote, VERDICT_WARNING)
+		       ? value_at(vote, "value")
+		       : NULL;
 }
 
 static void compare_values(const json_t *trial, struct votes *n)
@@ -57,9 +58,9 @@ static struct votes count_votes(const json_t *trial)
 
 	json_array_foreach (value_at(trial, "votes"), i, vote) {
 		n.regions += counts(vote);
-		n.up += says(vote, VERDICT_UP);
-		n.warning += says(vote, VERDICT_WARNING);
-		n.down += says(vote, VERDICT_DOWN);
+		n.up += has_verdict(vote, VERDICT_UP);
+		n.warning += has_verdict(vote, VERDICT_WARNING);
+		n.down += has_verdict(vote, VERDICT_DOWN);
 	}
 	n.silent = n.regions - n.up - n.warning - n.down;
 	compare_values(trial, &n);
@@ -67,7 +68,7 @@ static struct votes count_votes(const json_t *trial)
 }
 
 /* Unlike the state of a monitor, a test is not up if its silent regions could complete a quorum for down. */
-static enum outcome by_quorum(const struct votes *n, const json_t *trial)
+static enum outcome quorum_outcome(const struct votes *n, const json_t *trial)
 {
 	int64_t down = value_int(trial, "quorum.down", 1), up = value_int(trial, "quorum.up", 1);
 
@@ -78,7 +79,7 @@ static enum outcome by_quorum(const struct votes *n, const json_t *trial)
 	return n->silent > 0 || n->regions == 0 ? OUTCOME_UNDETERMINED : OUTCOME_FAILED;
 }
 
-static enum outcome strictly(const struct votes *n)
+static enum outcome strict_outcome(const struct votes *n)
 {
 	if (n->down + n->warning > 0 || n->differ)
 		return OUTCOME_FAILED;
@@ -104,11 +105,11 @@ static void print_reasons(FILE *out, const json_t *trial)
 
 	json_array_foreach (value_at(trial, "votes"), i, vote) {
 		char *text = mem_printf("%s%s",
-			!counts(vote)                 ? "not counted, because "
-			: says(vote, VERDICT_WARNING) ? "warning: "
-						      : "",
+			!counts(vote)                        ? "not counted, because "
+			: has_verdict(vote, VERDICT_WARNING) ? "warning: "
+							     : "",
 			value_text(vote, "detail", "?"));
-		if (!says(vote, VERDICT_UP))
+		if (!has_verdict(vote, VERDICT_UP))
 			group_add(groups, text, value_text(vote, "region", "?"));
 		free(text);
 	}
@@ -117,7 +118,7 @@ static void print_reasons(FILE *out, const json_t *trial)
 	json_decref(groups);
 }
 
-char *gate_value_words(const json_t *vote)
+char *gate_describe_value(const json_t *vote)
 {
 	const json_t *value = value_of(vote);
 	const char *text = value_text(value, "text", NULL);
@@ -131,7 +132,7 @@ char *gate_value_words(const json_t *vote)
 	return text ? mem_printf("value \"%s\"", text) : mem_strdup("the value is absent");
 }
 
-/* Groups the regions by hash, since different values can have the same words. */
+/* Groups the regions by hash, since different values can have the same description. */
 static void print_values(FILE *out, const json_t *trial)
 {
 	json_t *groups = json_object(), *vote, *regions;
@@ -139,7 +140,7 @@ static void print_values(FILE *out, const json_t *trial)
 	size_t i;
 
 	json_array_foreach (value_at(trial, "votes"), i, vote) {
-		char *words = gate_value_words(vote);
+		char *words = gate_describe_value(vote);
 		char *text = words ? mem_printf("%s %s", value_text(vote, "value.hash", ""), words)
 				   : NULL;
 
@@ -175,11 +176,11 @@ static char *summarize(const struct gate_test *test, const struct votes *n, bool
 	return text;
 }
 
-void gate_judge(struct gate_test *test, bool strict)
+void gate_evaluate(struct gate_test *test, bool strict)
 {
 	struct votes n = count_votes(test->trial);
 
-	test->outcome = strict ? strictly(&n) : by_quorum(&n, test->trial);
+	test->outcome = strict ? strict_outcome(&n) : quorum_outcome(&n, test->trial);
 	free(test->summary);
 	test->summary = summarize(test, &n, strict);
 }

@@ -53,7 +53,7 @@ static void print_votes(FILE *out, const json_t *trial)
 
 	json_array_foreach (value_at(trial, "votes"), i, vote) {
 		const char *verdict = value_text(vote, "verdict", "?");
-		char *value = gate_value_words(vote);
+		char *value = gate_describe_value(vote);
 		char *line = mem_printf("%s: %s: %s%s%s", value_text(vote, "region", "?"),
 			text_same(verdict, "none") ? "no vote" : verdict,
 			value_text(vote, "detail", ""), value ? "; " : "", value ? value : "");

@@ -11,12 +11,12 @@
 
 #include <stdlib.h>
 
-#define AT_ONCE    4 /* an organization may run five trials, and one is left for its dashboard */
-#define RETRY_MS   (5 * SECOND_MS)
-#define CONFIRM_MS (2 * SECOND_MS) /* between the passes that follow a failure */
+#define PARALLEL_MAX 4 /* an organization may run five trials, and one is left for its dashboard */
+#define RETRY_MS     (5 * SECOND_MS)
+#define CONFIRM_MS   (2 * SECOND_MS) /* between the passes that follow a failure */
 /* The longest trial is that of a browser that has to wait for its turn. */
 #define REQUEST_MS (TIMEOUT_MAX_MS + BROWSER_DELAY_MAX_MS + 20 * SECOND_MS)
-/* A busy coordinator is asked for this long, also without --wait: the trials of others have ended by then. */
+/* A busy coordinator is retried for this long, even without --wait: the trials of other users have ended by then. */
 #define BUSY_MS (2 * REQUEST_MS)
 
 struct job {
@@ -24,7 +24,7 @@ struct job {
 	enum { JOB_WAITING, JOB_RUNNING, JOB_DONE } state;
 	int64_t due_at_ms;     /* of a waiting job */
 	int64_t started_at_ms; /* of its first request; 0: there was none */
-	bool repeatable;       /* the coordinator has said that the check changes nothing */
+	bool repeatable;       /* the coordinator has reported that the check changes nothing */
 };
 
 struct run {
@@ -50,7 +50,7 @@ static struct job *next_job(const struct run *run)
 		if (j->state == JOB_WAITING && !(j->test->needs_browser && run->browser_running) &&
 			(!next || j->due_at_ms < next->due_at_ms))
 			next = j;
-	return run->running < AT_ONCE ? next : NULL;
+	return run->running < PARALLEL_MAX ? next : NULL;
 }
 
 /* Starts the jobs that are due. Returns the time until the next one is, in milliseconds. */
@@ -104,7 +104,7 @@ static bool is_unavailable(const struct pool_response *r)
 }
 
 /* Sets the outcome from R. Returns whether another attempt could have another outcome. */
-static bool judge(struct run *run, struct job *j, const struct pool_response *r)
+static bool evaluate_response(struct run *run, struct job *j, const struct pool_response *r)
 {
 	if (r->error) {
 		set_error(j->test, r->error);
@@ -118,7 +118,7 @@ static bool judge(struct run *run, struct job *j, const struct pool_response *r)
 	json_decref(j->test->trial);
 	j->test->trial = json_incref(r->body);
 	j->repeatable = json_is_false(value_at(r->body, "changes_target"));
-	gate_judge(j->test, run->gate->strict);
+	gate_evaluate(j->test, run->gate->strict);
 	return j->test->outcome != OUTCOME_PASSED;
 }
 
@@ -136,7 +136,7 @@ static void end_attempt(struct run *run, struct job *j, const struct pool_respon
 	struct gate_test *test = j->test;
 	int64_t now_ms = clock_now_ms(), left_ms = run->deadline_at_ms - now_ms;
 	char *before = mem_strdup(test->summary);
-	bool again = judge(run, j, r) && left_ms > 0;
+	bool again = evaluate_response(run, j, r) && left_ms > 0;
 	/* A series of passes may end after the deadline, so a target that recovers just in time passes. */
 	bool confirms = gate_add_attempt(test);
 
@@ -155,7 +155,7 @@ static void end_attempt(struct run *run, struct job *j, const struct pool_respon
 	free(before);
 }
 
-static void take_response(struct run *run, const struct pool_response *r)
+static void handle_response(struct run *run, const struct pool_response *r)
 {
 	int64_t now_ms = clock_now_ms();
 	struct job *j = r->arg;
@@ -194,7 +194,7 @@ void gate_run(struct cli *cli, struct gate *gate, gate_done_fn done)
 		if (run.job[run.first].state == JOB_DONE) {
 			done(cli, gate, run.job[run.first++].test);
 		} else if (pool_wait(run.pool, start_jobs(&run), &response)) {
-			take_response(&run, &response);
+			handle_response(&run, &response);
 			json_decref(response.body);
 			free(response.error);
 		}

@@ -25,7 +25,7 @@ static const char *why_skipped(const json_t *monitor)
 	return NULL;
 }
 
-/* PATH is taken. BODY is borrowed, and may be NULL. */
+/* Takes ownership of PATH. BODY is borrowed, and may be NULL. */
 static void add_test(struct gate *gate, const json_t *monitor, char *path, json_t *body)
 {
 	const char *skipped = why_skipped(monitor);
@@ -46,7 +46,7 @@ static void add_test(struct gate *gate, const json_t *monitor, char *path, json_
 /* ---- files */
 
 /* The monitors of FILES without their relations to others. Each is tried alone, so its parents may be missing, and a new name
- * for its external_id would be refused for the sake of its dependents. */
+ * for its external_id would be rejected because of its dependents. */
 static json_t *standalone_monitors(const struct files *files)
 {
 	json_t *monitors = json_deep_copy(files_monitors(files)), *monitor;
@@ -59,7 +59,7 @@ static json_t *standalone_monitors(const struct files *files)
 	return monitors;
 }
 
-static int refuse_files(struct cli *cli, struct files *files)
+static int reject_files(struct cli *cli, struct files *files)
 {
 	files_print_complaints(files, cli->err);
 	return cli_usage(cli, "nothing was tested");
@@ -79,7 +79,7 @@ static int validate(struct cli *cli, struct files *files, json_t *monitors)
 		files_complain(
 			files, value_text(item, "path", ""), value_text(item, "message", "?"));
 	if (files_complaints(files) > 0)
-		result = refuse_files(cli, files);
+		result = reject_files(cli, files);
 	else if (status != 200 && status != -1)
 		client_print_problem(client, status, response);
 	json_decref(response);
@@ -101,7 +101,7 @@ static int select_files(struct cli *cli, struct gate *gate, struct files *files)
 		files_add(files, cli->args->operand[i]);
 	files_check(files);
 	if (files_complaints(files) > 0)
-		return refuse_files(cli, files);
+		return reject_files(cli, files);
 	if (json_array_size(files_monitors(files)) == 0)
 		return cli_fail(cli, "the files have no monitors");
 	monitors = standalone_monitors(files);

@@ -18,7 +18,7 @@ bool import_oauth(struct import *im, const char *field, const char *token_url, c
 	char *safe = import_without_keys(token_url);
 
 	if (!password || strcmp(safe, token_url) != 0) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"no token is requested; expected: a client secret of %d to %d bytes, and a token URL "
 			"without credentials",
 			SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
@@ -43,7 +43,7 @@ void import_certificate(
 	if (secret)
 		import_map(im, field, "request.client_certificate", secret);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "the client certificate %s",
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL, "the client certificate %s",
 			problem ? problem : "is too large for a secret");
 	mem_free_secret(pem);
 }
@@ -56,12 +56,12 @@ void import_certificate_files(
 			     : NULL;
 
 	if (!secret) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"expected: the name of a certificate file");
 		return;
 	}
 	import_set(im, "request.client_certificate", secret);
-	import_say(im, IMPORT_MAPPED, field, "request.client_certificate",
+	import_report_field(im, IMPORT_MAPPED, field, "request.client_certificate",
 		"the script of --secrets reads the files %s%s%s, so run it where they are",
 		certificate, *key ? " and " : "", key);
 }
@@ -75,13 +75,13 @@ void import_proxy(struct import *im, const char *field, const char *url)
 	for (char *c = name; *c; c++)
 		*c = isalnum((unsigned char)*c) ? (char)tolower((unsigned char)*c) : '-';
 	if (!*url) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	} else if (!url_is_http(safe)) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"the target is checked without the proxy; accepted: an HTTP proxy");
 	} else {
 		import_set(im, "request.proxy", json_string(name));
-		import_say(im, IMPORT_APPROXIMATED, field, "request.proxy",
+		import_report_field(im, IMPORT_APPROXIMATED, field, "request.proxy",
 			"only probes that have this proxy check the monitor. Add to their probe.yml%s: "
 			"proxies: {%s: \"%s\"}",
 			strcmp(safe, whole) != 0 ? ", with the user and password in the URL" : "",

@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A job of Prometheus, as far as it says something about monitors. */
+/* The settings of a Prometheus job that affect monitors. */
 struct scrape_job {
 	const json_t *config; /* NULL: targets without a configuration of Prometheus */
 	const char *name, *interval, *timeout;
@@ -90,7 +90,7 @@ static void convert_target(
 	free(name);
 	free(safe);
 	if (!module) {
-		import_refuse(im, "module",
+		import_skip(im, "module",
 			"the monitor is skipped: its module is in none of the files; also pass blackbox.yml");
 	} else {
 		blackbox_module(im, module, target, value_text(labels, "__param_hostname", ""));
@@ -98,10 +98,10 @@ static void convert_target(
 		add_labels(im, labels, target);
 	}
 	if (job->config && !json_object_get(labels, "__param_target"))
-		import_say(im, IMPORT_APPROXIMATED, "target", NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, "target", NULL,
 			"the job sets no __param_target, so the exporter got no target; the address is checked");
 	if (job->further)
-		import_say(im, IMPORT_APPROXIMATED, "params.module", NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, "params.module", NULL,
 			"the exporter used only the first module of the list; this monitor is an addition");
 	import_end(im);
 }
@@ -141,7 +141,7 @@ static json_t *first_labels(const struct scrape_job *job, const char *address, c
 static void report_dropped(struct import *im, const char *address)
 {
 	import_begin(im, NULL, address);
-	import_say(im, IMPORT_MAPPED, "scrape_configs.relabel_configs", NULL,
+	import_report_field(im, IMPORT_MAPPED, "scrape_configs.relabel_configs", NULL,
 		"a rule drops this target, so there is no monitor");
 	import_end_other(im);
 }
@@ -212,21 +212,22 @@ static int convert_files(struct import *im, const struct scrape_job *job)
 	return n;
 }
 
-static void take_relabeling(struct import *im, const char *field, const json_t *value)
+static void convert_relabeling(struct import *im, const char *field, const json_t *value)
 {
 	const json_t *rule;
 	size_t i;
 
-	import_say(im, IMPORT_MAPPED, field, NULL, "applied to the targets and their labels");
+	import_report_field(
+		im, IMPORT_MAPPED, field, NULL, "applied to the targets and their labels");
 	json_array_foreach (value, i, rule) {
 		const char *problem = blackbox_rule_problem(rule);
 		if (problem)
-			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 				"rule %zu is not applied: %s", i + 1, problem);
 	}
 }
 
-static void take_discovery(struct import *im, const char *field, const json_t *value)
+static void convert_discovery(struct import *im, const char *field, const json_t *value)
 {
 	bool found = false;
 
@@ -234,25 +235,26 @@ static void take_discovery(struct import *im, const char *field, const json_t *v
 		found |= strcmp(im->document[i].kind, "targets") == 0 &&
 			 names_file(im->source, im->document[i].name);
 	if (found)
-		import_say(im, IMPORT_MAPPED, field, NULL, "the files of targets that were given");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "the files of targets that were given");
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"%zu source%s whose files were not given; pass them on the command line, too",
 			json_array_size(value), PLURAL_S(json_array_size(value)));
 }
 
 static const struct import_field job_fields[] = {
-	IMPORT_BESIDE("job_name"),
-	{.name = "metrics_path", .take = import_needless},
-	{.name = "scheme", .take = import_needless},
-	IMPORT_BESIDE("params"),
-	IMPORT_BESIDE("static_configs"),
-	IMPORT_BESIDE("scrape_interval"),
-	IMPORT_BESIDE("scrape_timeout"),
-	{.name = "honor_labels", .take = import_needless},
-	{.name = "file_sd_configs", .take = take_discovery},
-	{.name = "relabel_configs", .take = take_relabeling},
-	{.name = "metric_relabel_configs", .take = import_needless},
+	IMPORT_ELSEWHERE("job_name"),
+	{.name = "metrics_path", .convert = import_ignored},
+	{.name = "scheme", .convert = import_ignored},
+	IMPORT_ELSEWHERE("params"),
+	IMPORT_ELSEWHERE("static_configs"),
+	IMPORT_ELSEWHERE("scrape_interval"),
+	IMPORT_ELSEWHERE("scrape_timeout"),
+	{.name = "honor_labels", .convert = import_ignored},
+	{.name = "file_sd_configs", .convert = convert_discovery},
+	{.name = "relabel_configs", .convert = convert_relabeling},
+	{.name = "metric_relabel_configs", .convert = import_ignored},
 	{0},
 };
 
@@ -273,7 +275,7 @@ static void report_job(struct import *im, const json_t *config)
 	import_begin(im, config, item);
 	free(item);
 	if (!is_of_exporter(config))
-		import_say(im, IMPORT_IMPOSSIBLE, "scrape_configs", NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, "scrape_configs", NULL,
 			"not a job of blackbox_exporter: its metrics_path is not /probe");
 	else
 		import_fields(im, config, "scrape_configs.", job_fields);
@@ -307,7 +309,7 @@ static void report_unused(struct import *im, const char *what, const char *name,
 	char *item = mem_printf("%s %s", what, name);
 
 	import_begin(im, NULL, item);
-	import_say(im, IMPORT_IMPOSSIBLE, what, NULL, "%s", why);
+	import_report_field(im, IMPORT_IMPOSSIBLE, what, NULL, "%s", why);
 	import_end_other(im);
 	free(item);
 }
@@ -348,11 +350,11 @@ static void report_files(struct import *im, bool prometheus)
 	"Certificates have thresholds by default (expect.certificate_days)"
 
 static const struct import_field prometheus_fields[] = {
-	IMPORT_BESIDE("global"),
-	IMPORT_BESIDE("scrape_configs"),
-	IMPORT_NEEDLESS("storage"),
-	IMPORT_NEEDLESS("remote_write"),
-	IMPORT_NEEDLESS("remote_read"),
+	IMPORT_ELSEWHERE("global"),
+	IMPORT_ELSEWHERE("scrape_configs"),
+	IMPORT_IGNORED("storage"),
+	IMPORT_IGNORED("remote_write"),
+	IMPORT_IGNORED("remote_read"),
 	{.name = "rule_files", .why = OWN_RULES},
 	{.name = "scrape_config_files", .why = "pass these files on the command line, too"},
 	{.name = "alerting", .why = IMPORT_CHANNELS},

@@ -23,8 +23,8 @@ static size_t separator(const char *regex)
 	return n > 0 ? n + strspn(regex + n, "+*") : 0;
 }
 
-/* The part of REGEX behind the type of the record, or NULL if it does not name TYPE. */
-static const char *behind_type(const char *regex, const char *type)
+/* The part of REGEX after the type of the record, or NULL if it does not name TYPE. */
+static const char *after_type(const char *regex, const char *type)
 {
 	for (const char *at = regex; (at = strstr(at, type)); at++)
 		if (separator(at + strlen(type)) > 0)
@@ -51,7 +51,7 @@ static bool matches_all(const char *regex, const char *name, const char *type)
 static char *for_data(const struct import *im, const char *regex)
 {
 	const char *type = value_text(im->source, "query_type", "A"),
-		   *data = behind_type(regex, type);
+		   *data = after_type(regex, type);
 	char *out;
 
 	if (matches_all(regex, value_text(im->source, "query_name", ""), type))
@@ -68,7 +68,7 @@ static char *for_data(const struct import *im, const char *regex)
 	return out;
 }
 
-static void take_records(struct import *im, const char *field, const json_t *value)
+static void convert_records(struct import *im, const char *field, const json_t *value)
 {
 	bool each = strstr(field, "not_matches") != NULL;
 	const char *to =
@@ -77,16 +77,16 @@ static void take_records(struct import *im, const char *field, const json_t *val
 	size_t i;
 
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	json_array_foreach (value, i, regex) {
 		char *data = for_data(im, value_text(regex, "", ""));
 		if (data) {
 			import_append(
 				im, to, json_sprintf(each ? "/^(?!.*(?:%s))/" : "/%s/", data));
-			import_say(im, IMPORT_APPROXIMATED, field, to,
+			import_report_field(im, IMPORT_APPROXIMATED, field, to,
 				"only the data of records of the queried type is compared, not their name or TTL");
 		} else {
-			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 				"expression %zu matches more than the data of a record; write it in expect.answers",
 				i + 1);
 		}
@@ -95,20 +95,20 @@ static void take_records(struct import *im, const char *field, const json_t *val
 }
 
 static const struct import_field answer_fields[] = {
-	{.name = "fail_if_matches_regexp", .take = take_records},
-	{.name = "fail_if_not_matches_regexp", .take = take_records},
-	{.name = "fail_if_none_matches_regexp", .take = take_records},
+	{.name = "fail_if_matches_regexp", .convert = convert_records},
+	{.name = "fail_if_not_matches_regexp", .convert = convert_records},
+	{.name = "fail_if_none_matches_regexp", .convert = convert_records},
 	{.name = "fail_if_all_match_regexp",
 		.why = "expect.answers has all, any, none and exactly"},
 	{0},
 };
 
-static void take_class(struct import *im, const char *field, const json_t *value)
+static void convert_class(struct import *im, const char *field, const json_t *value)
 {
 	if (import_is_empty(value) || strcmp(value_text(value, "", ""), "IN") == 0)
-		import_say(im, IMPORT_MAPPED, field, NULL, "IN, as without the option");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "IN, as without the option");
 	else
-		import_refuse(im, field, "the monitor is skipped; accepted: the class IN");
+		import_skip(im, field, "the monitor is skipped; accepted: the class IN");
 }
 
 #define ANSWER_ONLY "only the answer section is evaluated"
@@ -117,13 +117,13 @@ static const struct import_field dns_fields[] = {
 	BLACKBOX_FAMILY,
 	{.name = "source_ip_address", .to = "request.source"},
 	{.name = "transport_protocol", .to = "request.transport"},
-	IMPORT_BESIDE("dns_over_tls"),
-	{.name = "tls_config", .take = blackbox_tls_config},
+	IMPORT_ELSEWHERE("dns_over_tls"),
+	{.name = "tls_config", .convert = blackbox_tls_config},
 	{.name = "query_name", .to = "dns"},
-	IMPORT_BESIDE("query_type"),
-	{.name = "query_class", .take = take_class},
+	IMPORT_ELSEWHERE("query_type"),
+	{.name = "query_class", .convert = convert_class},
 	{.name = "recursion_desired", .to = "request.recursion", .as = AS_FLAG},
-	IMPORT_BESIDE("valid_rcodes"),
+	IMPORT_ELSEWHERE("valid_rcodes"),
 	{.name = "validate_answer_rrs", .inner = answer_fields},
 	{.name = "validate_authority_rrs", .why = ANSWER_ONLY},
 	{.name = "validate_additional_rrs", .why = ANSWER_ONLY},
@@ -160,10 +160,10 @@ void blackbox_dns(struct import *im, const json_t *options, const char *target)
 	if (strcmp(type, "ANY") != 0)
 		import_map(im, "dns.query_type", "request.record", json_string(type));
 	else
-		import_say(im, IMPORT_APPROXIMATED, "dns.query_type", NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, "dns.query_type", NULL,
 			"ANY, the default: many name servers refuse it, so A is queried");
 	add_rcodes(im, options);
 	if (!import_get(im, "dns"))
-		import_refuse(
+		import_skip(
 			im, "dns.query_name", "the monitor is skipped: there is no name to query");
 }

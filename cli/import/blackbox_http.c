@@ -14,7 +14,7 @@
 
 #define FOLLOWED "at most 10 redirects, if they are followed"
 
-static void take_versions(struct import *im, const char *field, const json_t *value)
+static void convert_versions(struct import *im, const char *field, const json_t *value)
 {
 	bool one = false, two = false;
 	const json_t *version;
@@ -25,14 +25,16 @@ static void take_versions(struct import *im, const char *field, const json_t *va
 		two |= strcmp(value_text(version, "", ""), "HTTP/2.0") == 0;
 	}
 	if (import_is_empty(value) || (one && two))
-		import_say(im, IMPORT_MAPPED, field, NULL, "any version of HTTP is accepted");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "any version of HTTP is accepted");
 	else if (one || two)
 		import_map(im, field, "expect.http_version", json_string(one ? "1.1" : "2"));
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "accepted: HTTP/1.1 or HTTP/2.0");
+		import_report_field(
+			im, IMPORT_IMPOSSIBLE, field, NULL, "accepted: HTTP/1.1 or HTTP/2.0");
 }
 
-static void take_body_rules(struct import *im, const char *field, const json_t *value)
+static void convert_body_rules(struct import *im, const char *field, const json_t *value)
 {
 	const char *to =
 		strstr(field, "not_matches") ? "expect.body_regex" : "expect.body_not_regex";
@@ -40,23 +42,23 @@ static void take_body_rules(struct import *im, const char *field, const json_t *
 	size_t i;
 
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	json_array_foreach (value, i, regex) {
 		import_append(im, to, blackbox_regex(im, field, value_text(regex, "", ""), true));
-		import_say(im, IMPORT_MAPPED, field, to, "%s", "");
+		import_report_field(im, IMPORT_MAPPED, field, to, "%s", "");
 	}
 }
 
-static void take_status(struct import *im, const char *field, const json_t *value)
+static void convert_status(struct import *im, const char *field, const json_t *value)
 {
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: 2xx");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: 2xx");
 	else
 		import_map(im, field, "expect.status", json_incref((json_t *)(uintptr_t)value));
 }
 
 /* {values, secrets, files} for each name */
-static void take_http_headers(struct import *im, const char *field, const json_t *value)
+static void convert_http_headers(struct import *im, const char *field, const json_t *value)
 {
 	const char *name;
 	json_t *header;
@@ -69,23 +71,23 @@ static void take_http_headers(struct import *im, const char *field, const json_t
 			blackbox_header(im, field, name, values);
 		json_decref(values);
 		if (json_object_get(header, "files"))
-			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 				"%s: " BLACKBOX_OWN_FILE
 				"; set a secret, and name it in request.headers",
 				name);
 	}
 	if (json_object_size(value) == 0)
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 }
 
-static void take_header_rules(struct import *im, const char *field, const json_t *value)
+static void convert_header_rules(struct import *im, const char *field, const json_t *value)
 {
 	bool must_match = strstr(field, "not_matches") != NULL;
 	const json_t *rule;
 	size_t i;
 
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	json_array_foreach (value, i, rule) {
 		const char *name = value_text(rule, "header", ""),
 			   *regex = value_text(rule, "regexp", "");
@@ -102,38 +104,38 @@ static void take_header_rules(struct import *im, const char *field, const json_t
 				json_pack("{s:s, s:o}", "name", name, "matches",
 					json_sprintf("^(?!.*(?:%s))", regex)));
 		else {
-			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 				"%s: a header that may be missing cannot have a rule about its "
 				"value",
 				name);
 			continue;
 		}
 		if (must_match || any)
-			import_say(im, IMPORT_MAPPED, field, "expect.headers", "%s", "");
+			import_report_field(im, IMPORT_MAPPED, field, "expect.headers", "%s", "");
 		else
-			import_say(im, IMPORT_APPROXIMATED, field, "expect.headers",
+			import_report_field(im, IMPORT_APPROXIMATED, field, "expect.headers",
 				"%s: if the header is repeated, the check fails only when all its values match",
 				name);
 	}
 }
 
-/* Sets request.auth to AUTH, which is taken, with the content of FILE as its MEMBER. */
+/* Sets request.auth to AUTH, with the content of FILE as its MEMBER. Takes ownership of AUTH. */
 static void auth_from_file(
 	struct import *im, const char *field, json_t *auth, const char *member, const char *file)
 {
 	json_object_set_new(auth, member, import_secret_in_files(im, member, file, ""));
 	import_set(im, "request.auth", auth);
-	import_say(im, IMPORT_MAPPED, field, "request.auth",
+	import_report_field(im, IMPORT_MAPPED, field, "request.auth",
 		"the script of --secrets reads the file %s, so run it where that is", file);
 }
 
-static void take_login(struct import *im, const char *field, const json_t *value)
+static void convert_login(struct import *im, const char *field, const json_t *value)
 {
 	const char *user = value_text(value, "username", ""),
 		   *file = value_text(value, "password_file", "");
 
 	if (json_object_get(value, "username_file"))
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			BLACKBOX_OWN_FILE "; write the user into request.auth");
 	else if (*file)
 		auth_from_file(im, field, json_pack("{s:s}", "user", user), "password", file);
@@ -141,7 +143,7 @@ static void take_login(struct import *im, const char *field, const json_t *value
 		import_login(im, field, user, value_text(value, "password", ""));
 }
 
-static void take_authorization(struct import *im, const char *field, const json_t *value)
+static void convert_authorization(struct import *im, const char *field, const json_t *value)
 {
 	const char *credentials = value_text(value, "credentials", ""),
 		   *file = value_text(value, "credentials_file", ""),
@@ -151,21 +153,21 @@ static void take_authorization(struct import *im, const char *field, const json_
 	if (*credentials)
 		import_header(im, field, "Authorization", header);
 	else if (!*file)
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (strcasecmp(type, "Bearer") == 0)
 		auth_from_file(im, field, json_object(), "token", file);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			BLACKBOX_OWN_FILE "; set a secret, and name it in request.headers");
 	free(header);
 }
 
-static void take_token(struct import *im, const char *field, const json_t *value)
+static void convert_token(struct import *im, const char *field, const json_t *value)
 {
 	json_t *pair = json_pack(
 		"{s:O}", strstr(field, "_file") ? "credentials_file" : "credentials", value);
 
-	take_authorization(im, field, pair);
+	convert_authorization(im, field, pair);
 	json_decref(pair);
 }
 
@@ -176,17 +178,17 @@ static const struct import_field parameter_fields[] = {
 };
 
 static const struct import_field oauth_fields[] = {
-	IMPORT_BESIDE("client_id"),
-	IMPORT_BESIDE("client_secret"),
-	IMPORT_BESIDE("client_secret_file"),
-	IMPORT_BESIDE("token_url"),
-	IMPORT_BESIDE("scopes"),
+	IMPORT_ELSEWHERE("client_id"),
+	IMPORT_ELSEWHERE("client_secret"),
+	IMPORT_ELSEWHERE("client_secret_file"),
+	IMPORT_ELSEWHERE("token_url"),
+	IMPORT_ELSEWHERE("scopes"),
 	{.name = "endpoint_params", .inner = parameter_fields},
 	{.name = "tls_config", .why = "the token is requested with the TLS options of the monitor"},
 	{0},
 };
 
-static void take_oauth(struct import *im, const char *field, const json_t *value)
+static void convert_oauth(struct import *im, const char *field, const json_t *value)
 {
 	const char *file = value_text(value, "client_secret_file", ""),
 		   *url = value_text(value, "token_url", ""),
@@ -205,36 +207,37 @@ static void take_oauth(struct import *im, const char *field, const json_t *value
 	free(scopes);
 }
 
-static void take_proxy(struct import *im, const char *field, const json_t *value)
+static void convert_proxy(struct import *im, const char *field, const json_t *value)
 {
 	import_proxy(im, field, value_text(value, "", ""));
 }
 
-static void take_body(struct import *im, const char *field, const json_t *value)
+static void convert_body(struct import *im, const char *field, const json_t *value)
 {
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (json_is_string(value))
 		import_body(im, field, json_string_value(value));
 }
 
-static void take_http2(struct import *im, const char *field, const json_t *value)
+static void convert_http2(struct import *im, const char *field, const json_t *value)
 {
 	if (import_flag(value) == 0)
 		import_map(im, field, "request.http_version", json_string("1.1"));
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "true: HTTP/2 if TLS negotiates it");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "true: HTTP/2 if TLS negotiates it");
 }
 
-static void take_compression(struct import *im, const char *field, const json_t *value)
+static void convert_compression(struct import *im, const char *field, const json_t *value)
 {
 	const char *name = json_string_value(value);
 
 	if (name && (strcmp(name, "gzip") == 0 || strcmp(name, "deflate") == 0))
 		import_map(im, field, "request.compression", json_true());
 	else
-		import_say(im, import_is_empty(value) ? IMPORT_MAPPED : IMPORT_IMPOSSIBLE, field,
-			NULL, "accepted: gzip and deflate");
+		import_report_field(im, import_is_empty(value) ? IMPORT_MAPPED : IMPORT_IMPOSSIBLE,
+			field, NULL, "accepted: gzip and deflate");
 }
 
 static bool follows(const json_t *options)
@@ -243,7 +246,7 @@ static bool follows(const json_t *options)
 	       import_flag(json_object_get(options, "no_follow_redirects")) != 1;
 }
 
-/* The exporter looks only at the last response. */
+/* The exporter checks only the last response. */
 static void require_tls(struct import *im, const char *field)
 {
 	import_map(im, field, "expect.tls_version.min",
@@ -251,61 +254,61 @@ static void require_tls(struct import *im, const char *field)
 	if (!follows(im->source))
 		return;
 	import_set(im, "expect.allow_downgrade", json_false());
-	import_say(im, IMPORT_APPROXIMATED, field, "expect.allow_downgrade",
+	import_report_field(im, IMPORT_APPROXIMATED, field, "expect.allow_downgrade",
 		"a redirect to http is a failure, even if a later one leads back to https");
 }
 
-/* Says that false, the default, needs nothing. */
-static void take_ssl(struct import *im, const char *field, const json_t *value)
+/* Converts fail_if_ssl and fail_if_not_ssl. False, the default, needs no option. */
+static void convert_ssl(struct import *im, const char *field, const json_t *value)
 {
 	bool https = url_is_https(value_text(im->monitor, "http", ""));
 
 	if (import_flag(value) != 1)
-		import_say(im, IMPORT_MAPPED, field, NULL, "false: not requested");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "false: not requested");
 	else if (!https && !strstr(field, "not_ssl") && !follows(im->source))
-		import_say(im, IMPORT_MAPPED, field, NULL, "an http:// target has no TLS");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "an http:// target has no TLS");
 	else if (https && strstr(field, "not_ssl"))
 		require_tls(im, field);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"to check whether an http:// target ends with TLS, use a monitor of the type redirect with final_url");
 }
 
 #define CEL_WHY "CEL is not supported; expect.json evaluates single values"
 
 static const struct import_field http_fields[] = {
-	{.name = "valid_status_codes", .take = take_status},
-	{.name = "valid_http_versions", .take = take_versions},
-	{.name = "method", .take = import_method},
-	{.name = "headers", .take = import_headers},
-	{.name = "http_headers", .take = take_http_headers},
+	{.name = "valid_status_codes", .convert = convert_status},
+	{.name = "valid_http_versions", .convert = convert_versions},
+	{.name = "method", .convert = import_method},
+	{.name = "headers", .convert = import_headers},
+	{.name = "http_headers", .convert = convert_http_headers},
 	{.name = "body_size_limit", .why = "the probes' configuration limits the size of bodies"},
-	{.name = "compression", .take = take_compression},
+	{.name = "compression", .convert = convert_compression},
 	{.name = "follow_redirects", .fate = IMPORT_MAPPED, .note = FOLLOWED},
 	{.name = "no_follow_redirects", .fate = IMPORT_MAPPED, .note = FOLLOWED},
-	{.name = "fail_if_ssl", .take = take_ssl},
-	{.name = "fail_if_not_ssl", .take = take_ssl},
+	{.name = "fail_if_ssl", .convert = convert_ssl},
+	{.name = "fail_if_not_ssl", .convert = convert_ssl},
 	{.name = "fail_if_body_json_matches_cel", .why = CEL_WHY},
 	{.name = "fail_if_body_json_not_matches_cel", .why = CEL_WHY},
-	{.name = "fail_if_body_matches_regexp", .take = take_body_rules},
-	{.name = "fail_if_body_not_matches_regexp", .take = take_body_rules},
-	{.name = "fail_if_header_matches", .take = take_header_rules},
-	{.name = "fail_if_header_not_matches", .take = take_header_rules},
-	{.name = "tls_config", .take = blackbox_tls_config},
-	{.name = "basic_auth", .take = take_login},
-	{.name = "authorization", .take = take_authorization},
-	{.name = "bearer_token", .take = take_token},
-	{.name = "bearer_token_file", .take = take_token},
-	{.name = "proxy_url", .take = take_proxy},
+	{.name = "fail_if_body_matches_regexp", .convert = convert_body_rules},
+	{.name = "fail_if_body_not_matches_regexp", .convert = convert_body_rules},
+	{.name = "fail_if_header_matches", .convert = convert_header_rules},
+	{.name = "fail_if_header_not_matches", .convert = convert_header_rules},
+	{.name = "tls_config", .convert = blackbox_tls_config},
+	{.name = "basic_auth", .convert = convert_login},
+	{.name = "authorization", .convert = convert_authorization},
+	{.name = "bearer_token", .convert = convert_token},
+	{.name = "bearer_token_file", .convert = convert_token},
+	{.name = "proxy_url", .convert = convert_proxy},
 	{.name = "no_proxy", .why = "proxies are in the probes' configuration"},
 	{.name = "proxy_from_environment", .why = "proxies are in the probes' configuration"},
 	{.name = "proxy_connect_header", .why = "proxies are in the probes' configuration"},
-	IMPORT_NEEDLESS("skip_resolve_phase_with_proxy"),
-	{.name = "oauth2", .take = take_oauth},
-	{.name = "enable_http2", .take = take_http2},
+	IMPORT_IGNORED("skip_resolve_phase_with_proxy"),
+	{.name = "oauth2", .convert = convert_oauth},
+	{.name = "enable_http2", .convert = convert_http2},
 	{.name = "enable_http3", .why = "checks use HTTP/1.1 and HTTP/2"},
 	BLACKBOX_FAMILY,
-	{.name = "body", .take = take_body},
+	{.name = "body", .convert = convert_body},
 	{.name = "body_file", .why = BLACKBOX_OWN_FILE "; write the body into request.body"},
 	{0},
 };
@@ -367,7 +370,7 @@ void blackbox_http_host(struct import *im, const json_t *options, const char *ho
 /* ---- websocket */
 
 /* A check sends one message, and then waits for one. */
-static void take_messages(struct import *im, const char *field, const json_t *value)
+static void convert_messages(struct import *im, const char *field, const json_t *value)
 {
 	const json_t *row;
 	size_t i;
@@ -380,7 +383,7 @@ static void take_messages(struct import *im, const char *field, const json_t *va
 			import_map(im, field, "expect.body_regex",
 				json_pack("[o]", blackbox_regex(im, field, expect, true)));
 		if (waited || (*send && (*expect || import_get(im, "request.send")))) {
-			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 				"the dialogue ends in row %zu: a check sends one message, and then waits for one",
 				i + 1);
 			return;
@@ -393,8 +396,8 @@ static void take_messages(struct import *im, const char *field, const json_t *va
 static const struct import_field websocket_fields[] = {
 	BLACKBOX_FAMILY,
 	{.name = "http_config", .inner = http_fields},
-	{.name = "headers", .take = take_http_headers},
-	{.name = "query_response", .take = take_messages},
+	{.name = "headers", .convert = convert_http_headers},
+	{.name = "query_response", .convert = convert_messages},
 	{0},
 };
 

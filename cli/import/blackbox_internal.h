@@ -13,14 +13,14 @@ void blackbox_module(struct import *im, const json_t *module, const char *target
 void blackbox_tls_config(struct import *im, const char *field, const json_t *value);
 void blackbox_family(struct import *im, const char *field, const json_t *value);
 #define BLACKBOX_FAMILY                                                                            \
-	{.name = "preferred_ip_protocol", .take = blackbox_family},                                \
+	{.name = "preferred_ip_protocol", .convert = blackbox_family},                             \
 	{                                                                                          \
-		.name = "ip_protocol_fallback", .take = blackbox_family                            \
+		.name = "ip_protocol_fallback", .convert = blackbox_family                         \
 	}
 #define BLACKBOX_OWN_FILE "it names a file on the exporter's machine"
 /* Sends the texts of the list VALUES as one header. */
 void blackbox_header(struct import *im, const char *field, const char *name, const json_t *values);
-/* REGEX of Go as PCRE2 means the same, a new reference. WHOLE: it searches a text of many lines. */
+/* Translates REGEX from Go's syntax to PCRE2; a new reference. WHOLE: it searches a text of many lines. */
 json_t *blackbox_regex(struct import *im, const char *field, const char *regex, bool whole);
 
 /* ---- blackbox_http.c and blackbox_dns.c: OPTIONS are those of the prober in the module */

@@ -22,8 +22,8 @@ json_t *blackbox_regex(struct import *im, const char *field, const char *regex, 
 	bool in_class = false;
 	json_t *result;
 
-	if (strncmp(regex, "^+", 2) == 0) { /* the stock file has it, and PCRE2 refuses it */
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+	if (strncmp(regex, "^+", 2) == 0) { /* the stock file has it, and PCRE2 rejects it */
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL,
 			"'^+' is read as a plus sign at the beginning; the exporter ignores that sign");
 		to = stpcpy(to, "^\\+");
 		regex += 2;
@@ -54,24 +54,24 @@ void blackbox_header(struct import *im, const char *field, const char *name, con
 	free(joined);
 }
 
-static void take_server_name(struct import *im, const char *field, const json_t *value)
+static void convert_server_name(struct import *im, const char *field, const json_t *value)
 {
 	if (import_is_empty(value) || import_get(im, "http"))
-		import_beside(im, field, value); /* blackbox_http_host() */
+		import_handled_elsewhere(im, field, value); /* blackbox_http_host() */
 	else if (json_is_string(value) && import_get(im, "tcp"))
 		import_map(im, field, "request.server_name", json_string(json_string_value(value)));
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"the certificate must have the name of the target");
 }
 
 /* TLS12 -> TLSv1.2 */
-static void take_min_version(struct import *im, const char *field, const json_t *value)
+static void convert_min_version(struct import *im, const char *field, const json_t *value)
 {
 	const char *version = json_string_value(value);
 
 	if (!version || strlen(version) != 5 || strncmp(version, "TLS1", 4) != 0)
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: TLS10 to TLS13");
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: TLS10 to TLS13");
 	else
 		import_map(im, field, "expect.tls_version.min",
 			version[4] == '0' ? json_string("TLSv1")
@@ -80,28 +80,28 @@ static void take_min_version(struct import *im, const char *field, const json_t 
 
 /* It limits what the exporter offers. As expect.tls_version.max it would fail a server that also has a
  * newer version. */
-static void take_max_version(struct import *im, const char *field, const json_t *value)
+static void convert_max_version(struct import *im, const char *field, const json_t *value)
 {
 	if (strcmp(value_text(value, "", ""), "TLS13") == 0)
-		import_needless(im, field, value);
+		import_ignored(im, field, value);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"a check offers the newer versions of TLS, too");
 }
 
 static const struct import_field tls_fields[] = {
-	{.name = "insecure_skip_verify", .take = import_insecure},
+	{.name = "insecure_skip_verify", .convert = import_insecure},
 	{.name = "ca_file",
 		.why = BLACKBOX_OWN_FILE
 		": let the probes trust this CA (SSL_CERT_FILE, /etc/ssl/certs)"},
 	{.name = "ca", .why = "let the probes trust this CA (SSL_CERT_FILE, /etc/ssl/certs)"},
-	IMPORT_BESIDE("cert"),
-	IMPORT_BESIDE("key"),
-	IMPORT_BESIDE("cert_file"),
-	IMPORT_BESIDE("key_file"),
-	{.name = "server_name", .take = take_server_name},
-	{.name = "min_version", .take = take_min_version},
-	{.name = "max_version", .take = take_max_version},
+	IMPORT_ELSEWHERE("cert"),
+	IMPORT_ELSEWHERE("key"),
+	IMPORT_ELSEWHERE("cert_file"),
+	IMPORT_ELSEWHERE("key_file"),
+	{.name = "server_name", .convert = convert_server_name},
+	{.name = "min_version", .convert = convert_min_version},
+	{.name = "max_version", .convert = convert_max_version},
 	{0},
 };
 
@@ -138,11 +138,11 @@ static bool has_ipv6_literal(const struct import *im)
 static void prefer_ipv4(struct import *im, const char *field)
 {
 	if (has_ipv6_literal(im)) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "no effect on an IPv6 address");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "no effect on an IPv6 address");
 		return;
 	}
 	import_set(im, "request.family", json_string("ipv4"));
-	import_say(im, IMPORT_APPROXIMATED, field, "request.family",
+	import_report_field(im, IMPORT_APPROXIMATED, field, "request.family",
 		"only IPv4 is checked. For a name that has only IPv6 addresses, remove this line");
 }
 
@@ -156,11 +156,11 @@ void blackbox_family(struct import *im, const char *field, const json_t *value)
 	if (import_flag(json_object_get(im->source, "ip_protocol_fallback")) == 0)
 		import_map(im, field, "request.family", json_string(ipv4 ? "ipv4" : "ipv6"));
 	else if (strstr(field, "fallback"))
-		import_beside(im, field, value);
+		import_handled_elsewhere(im, field, value);
 	else if (ipv4)
 		prefer_ipv4(im, field);
 	else
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL,
 			"the target is up if either family works. For a name with an IPv6 address, "
 			"request.family: ipv6 checks what the exporter checked");
 }
@@ -208,15 +208,15 @@ static json_t *line_to_send(struct import *im, const char *text)
 }
 
 static const struct import_field row_fields[] = {
-	IMPORT_BESIDE("expect"),
-	IMPORT_BESIDE("expect_bytes"),
-	IMPORT_BESIDE("send"),
-	IMPORT_BESIDE("starttls"),
+	IMPORT_ELSEWHERE("expect"),
+	IMPORT_ELSEWHERE("expect_bytes"),
+	IMPORT_ELSEWHERE("send"),
+	IMPORT_ELSEWHERE("starttls"),
 	{.name = "labels", .why = "parts of a response do not become labels"},
 	{0},
 };
 
-static void take_dialogue(struct import *im, const char *field, const json_t *value)
+static void convert_dialogue(struct import *im, const char *field, const json_t *value)
 {
 	static const char steps[] = "request.dialogue";
 	const json_t *row;
@@ -237,11 +237,11 @@ static void take_dialogue(struct import *im, const char *field, const json_t *va
 					blackbox_regex(im, field, expect, false)));
 		if (*bytes) {
 			import_append(im, steps, json_pack("{s:s}", "expect", bytes));
-			import_say(im, IMPORT_APPROXIMATED, field, steps,
+			import_report_field(im, IMPORT_APPROXIMATED, field, steps,
 				"expect_bytes: other data may come before these bytes");
 		}
 		if (problem) { /* the later steps would wait for a response that never comes */
-			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 				"the dialogue ends in row %zu: %s", i + 1, problem);
 			return;
 		}
@@ -251,17 +251,17 @@ static void take_dialogue(struct import *im, const char *field, const json_t *va
 			import_append(im, steps, json_pack("{s:b}", "starttls", 1));
 	}
 	if (import_get(im, steps))
-		import_say(im, IMPORT_MAPPED, field, steps, "%s", "");
+		import_report_field(im, IMPORT_MAPPED, field, steps, "%s", "");
 	else if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 }
 
 static const struct import_field tcp_fields[] = {
 	BLACKBOX_FAMILY,
 	{.name = "source_ip_address", .to = "request.source"},
-	{.name = "query_response", .take = take_dialogue},
+	{.name = "query_response", .convert = convert_dialogue},
 	{.name = "tls", .to = "request.tls", .as = AS_FLAG},
-	{.name = "tls_config", .take = blackbox_tls_config},
+	{.name = "tls_config", .convert = blackbox_tls_config},
 	{0},
 };
 
@@ -290,7 +290,7 @@ static void make_ping(struct import *im, const json_t *options, const char *targ
 
 /* ---- grpc */
 
-static void take_metadata(struct import *im, const char *field, const json_t *value)
+static void convert_metadata(struct import *im, const char *field, const json_t *value)
 {
 	const char *name;
 	json_t *values;
@@ -300,11 +300,11 @@ static void take_metadata(struct import *im, const char *field, const json_t *va
 }
 
 static const struct import_field grpc_fields[] = {
-	{.name = "metadata", .take = take_metadata},
+	{.name = "metadata", .convert = convert_metadata},
 	BLACKBOX_FAMILY,
 	{.name = "service", .to = "request.grpc_service"},
 	{.name = "tls", .to = "request.tls", .as = AS_FLAG},
-	{.name = "tls_config", .take = blackbox_tls_config},
+	{.name = "tls_config", .convert = blackbox_tls_config},
 	{0},
 };
 
@@ -324,14 +324,14 @@ static const struct {
 
 /* The exporter reads the options of the module's prober only. */
 static const struct import_field module_fields[] = {
-	IMPORT_BESIDE("prober"),
-	IMPORT_BESIDE("timeout"),
-	IMPORT_BESIDE("http"),
-	IMPORT_BESIDE("tcp"),
-	IMPORT_BESIDE("icmp"),
-	IMPORT_BESIDE("dns"),
-	IMPORT_BESIDE("grpc"),
-	IMPORT_BESIDE("websocket"),
+	IMPORT_ELSEWHERE("prober"),
+	IMPORT_ELSEWHERE("timeout"),
+	IMPORT_ELSEWHERE("http"),
+	IMPORT_ELSEWHERE("tcp"),
+	IMPORT_ELSEWHERE("icmp"),
+	IMPORT_ELSEWHERE("dns"),
+	IMPORT_ELSEWHERE("grpc"),
+	IMPORT_ELSEWHERE("websocket"),
 	{0},
 };
 
@@ -349,7 +349,7 @@ void blackbox_module(
 	const char *prober = value_text(module, "prober", "");
 	const json_t *options = json_object_get(module, prober);
 
-	im->source = options; /* what the fields that depend on each other look into */
+	im->source = options; /* fields that depend on each other read it */
 	for (size_t i = 0; i < ARRAY_LEN(probers); i++)
 		if (strcmp(prober, probers[i].prober) == 0) {
 			import_fields(im, module, "", module_fields);
@@ -360,6 +360,6 @@ void blackbox_module(
 				import_no_certificate_days(im, "insecure_skip_verify");
 			return;
 		}
-	import_refuse(im, "prober",
+	import_skip(im, "prober",
 		"the monitor is skipped; accepted: http, tcp, icmp, dns, grpc and websocket");
 }

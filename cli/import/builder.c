@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Makes one monitor after the other. The lines of the report wait until the monitor is complete,
- * because the schema may still refuse an option: then its line says so.
+ * Builds one monitor at a time. The lines of the report are held until the monitor is complete,
+ * because the schema may still reject an option, which changes its line.
  */
 #include "cli/import/import_internal.h"
 
@@ -19,8 +19,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define REFUSALS_MAX 32
-/* The default of min_interval in probe.yml. `quorate apply` refuses a monitor that no probe would check often enough. */
+#define DROPPED_OPTIONS_MAX 32
+/* The default of min_interval in probe.yml. `quorate apply` rejects a monitor that no probe would check often enough. */
 #define PROBE_INTERVAL_MS 10000
 
 void import_begin(struct import *im, const json_t *source, const char *item)
@@ -51,8 +51,8 @@ static void end(struct import *im)
 	im->monitor = im->item = im->companions = NULL;
 	im->source = NULL;
 	free(im->refused);
-	free(im->refused_field);
-	im->refused = im->refused_field = NULL;
+	free(im->skip_field);
+	im->refused = im->skip_field = NULL;
 }
 
 /* ---- options by their paths */
@@ -67,7 +67,7 @@ static const char *first_step(const char *path, char key[128])
 	return path + n + (path[n] == '.');
 }
 
-/* Takes HOST. A URL has an IPv6 address in brackets, and the target of a ping has none. */
+/* Takes ownership of HOST. A URL has an IPv6 address in brackets, and the target of a ping has none. */
 static json_t *unbracketed(json_t *host)
 {
 	const char *text = json_string_value(host);
@@ -104,10 +104,10 @@ json_t *import_get(const struct import *im, const char *path)
 	return value;
 }
 
-/* Removes the option PATH below OBJECT, and the objects that are empty then. If PATH is missing, the
- * nearest object that should have it goes, since it makes no sense without it: but none that has all
- * options of a request, or all expectations. An item of a list takes the whole list with it. Returns
- * false if nothing was removed. */
+/* Removes the option PATH below OBJECT, and the objects that become empty. If PATH is missing,
+ * the nearest object that should contain it is removed, since it makes no sense without it; but
+ * never a top-level one, such as `request` or `expect`. For an item of a list, the whole list is
+ * removed. Returns false if nothing was removed. */
 static bool remove_option(json_t *object, const char *path, int depth)
 {
 	char key[128];
@@ -132,7 +132,7 @@ void import_append(struct import *im, const char *path, json_t *value)
 	json_array_append_new(import_get(im, path), value);
 }
 
-json_t *import_take(struct import *im, const char *path)
+json_t *import_remove(struct import *im, const char *path)
 {
 	json_t *value = json_incref(import_get(im, path));
 
@@ -150,7 +150,7 @@ void import_companion(struct import *im, json_t *monitor)
 
 /* ---- the report */
 
-/* WORDS are taken. */
+/* Takes ownership of WORDS. */
 static void add_line(
 	struct import *im, enum import_fate fate, const char *field, const char *to, char *words)
 {
@@ -162,8 +162,8 @@ static void add_line(
 		.fate = fate, .field = mem_strdup(field), .to = mem_strdup(to), .words = words};
 }
 
-void import_say(struct import *im, enum import_fate fate, const char *field, const char *to,
-	const char *format, ...)
+void import_report_field(struct import *im, enum import_fate fate, const char *field,
+	const char *to, const char *format, ...)
 {
 	va_list args;
 
@@ -182,7 +182,7 @@ void import_withdraw(struct import *im, const char *field, const char *path, con
 {
 	bool reported = false;
 
-	json_decref(import_take(im, path));
+	json_decref(import_remove(im, path));
 	for (size_t i = 0; i < im->n_lines; i++) {
 		struct import_line *line = &im->line[i];
 		if (!line->to || strcmp(line->to, path) != 0)
@@ -192,15 +192,15 @@ void import_withdraw(struct import *im, const char *field, const char *path, con
 		reported = true;
 	}
 	if (!reported)
-		import_say(im, IMPORT_APPROXIMATED, field, path, "%s", why);
+		import_report_field(im, IMPORT_APPROXIMATED, field, path, "%s", why);
 }
 
-void import_refuse(struct import *im, const char *field, const char *why)
+void import_skip(struct import *im, const char *field, const char *why)
 {
 	if (im->refused)
 		return;
 	im->refused = mem_strdup(why);
-	im->refused_field = mem_strdup(field);
+	im->skip_field = mem_strdup(field);
 }
 
 void import_command(struct import *im, char *line)
@@ -212,7 +212,7 @@ void import_command(struct import *im, char *line)
 /* ---- the end of a monitor */
 
 /* Replaces all lines by the one that says why there is no monitor. */
-static void report_refusal(struct import *im)
+static void report_skipped(struct import *im)
 {
 	for (size_t i = 0; i < im->n_lines; i++) {
 		free(im->line[i].field);
@@ -220,11 +220,11 @@ static void report_refusal(struct import *im)
 		free(im->line[i].words);
 	}
 	im->n_lines = 0;
-	import_say(im, IMPORT_IMPOSSIBLE, im->refused_field, NULL, "%s", im->refused);
+	import_report_field(im, IMPORT_IMPOSSIBLE, im->skip_field, NULL, "%s", im->refused);
 }
 
-/* Whether one of two paths leads to the other, or to something inside of it. */
-static bool paths_meet(const char *a, const char *b)
+/* Whether the paths are equal, or one is inside the other. */
+static bool paths_overlap(const char *a, const char *b)
 {
 	size_t n = 0;
 
@@ -238,7 +238,7 @@ static struct import_line *line_of(struct import *im, const char *path)
 {
 	for (size_t i = 0; i < im->n_lines; i++)
 		if (im->line[i].to && im->line[i].fate != IMPORT_IMPOSSIBLE &&
-			paths_meet(im->line[i].to, path))
+			paths_overlap(im->line[i].to, path))
 			return &im->line[i];
 	return NULL;
 }
@@ -253,11 +253,11 @@ static bool is_essential(const struct import *im, const char *path)
 	       check_kind_find(path) != -1;
 }
 
-/* The option PATH was removed for the reason MESSAGE. All fields that led to options which are not there
- * any more had no effect. */
+/* Reports that the option PATH was removed for the reason MESSAGE: every field whose option no
+ * longer exists is marked as impossible. */
 static void report_removal(struct import *im, const char *path, const char *message)
 {
-	bool told = false;
+	bool reported = false;
 
 	for (size_t i = 0; i < im->n_lines; i++) {
 		struct import_line *line = &im->line[i];
@@ -265,14 +265,14 @@ static void report_removal(struct import *im, const char *path, const char *mess
 			continue;
 		mem_set(&line->words, message);
 		line->fate = IMPORT_IMPOSSIBLE;
-		told = true;
+		reported = true;
 	}
-	if (!told)
-		import_say(im, IMPORT_IMPOSSIBLE, path, path, "%s", message);
+	if (!reported)
+		import_report_field(im, IMPORT_IMPOSSIBLE, path, path, "%s", message);
 }
 
 /* Leaves out the option that P is about, or the whole monitor if it cannot be without it. */
-static void give_up_option(struct import *im, const struct problem *p)
+static void drop_option(struct import *im, const struct problem *p)
 {
 	const struct import_line *line = line_of(im, p->path);
 	char *message;
@@ -280,7 +280,7 @@ static void give_up_option(struct import *im, const struct problem *p)
 	if (is_essential(im, p->path) || !remove_option(im->monitor, p->path, 0)) {
 		message = mem_printf("the monitor is skipped: %s%s%s", p->path,
 			*p->path ? ": " : "", p->message);
-		import_refuse(im, line ? line->field : p->path, message);
+		import_skip(im, line ? line->field : p->path, message);
 		free(message);
 	} else {
 		report_removal(im, p->path, p->message);
@@ -300,10 +300,10 @@ static void satisfy_schema(struct import *im)
 		json_decref(complete);
 		if (refused == 0)
 			return;
-		if (i < REFUSALS_MAX)
-			give_up_option(im, &problems.item[0]);
+		if (i < DROPPED_OPTIONS_MAX)
+			drop_option(im, &problems.item[0]);
 		else
-			import_refuse(im, problems.item[0].path, problems.item[0].message);
+			import_skip(im, problems.item[0].path, problems.item[0].message);
 	}
 }
 
@@ -321,7 +321,7 @@ char *import_unique(json_t *used, const char *text, size_t max_bytes)
 	json_int_t n = json_integer_value(next);
 	char *name = mem_strdup(text);
 
-	/* Each text keeps its next number, so that thousands of equal ones are no long search. */
+	/* USED stores the next number for each text, so that thousands of equal texts need no long search. */
 	while (json_object_get(used, name)) {
 		char number[24];
 		size_t keep = max_bytes -
@@ -338,7 +338,7 @@ char *import_unique(json_t *used, const char *text, size_t max_bytes)
 }
 
 /* Gives the monitor a name that no other one has. */
-static void settle_name(struct import *im)
+static void finalize_name(struct import *im)
 {
 	const char *own = value_text(im->monitor, "name", ""),
 		   *given = *own ? own : json_string_value(im->item);
@@ -359,7 +359,7 @@ static void settle_name(struct import *im)
 }
 
 /* An external_id names one monitor only. */
-static void settle_external_id(struct import *im)
+static void finalize_external_id(struct import *im)
 {
 	const char *id = value_text(im->monitor, "external_id", NULL);
 	struct import_line *line = line_of(im, "external_id");
@@ -377,8 +377,9 @@ static void settle_external_id(struct import *im)
 	}
 }
 
-/* Moves the duration PATH into the range from LEAST_MS to MOST_MS. Without this it would be refused, and the default would
- * apply, which is further from what was meant. Returns the duration, or -1. */
+/* Clamps the duration PATH to the range from LEAST_MS to MOST_MS. Otherwise it would be
+ * rejected, and the default would apply, which is further from what was meant. Returns the
+ * duration, or -1. */
 static int64_t limit_duration(
 	struct import *im, const char *path, int64_t least_ms, int64_t most_ms)
 {
@@ -408,7 +409,7 @@ static int64_t limit_duration(
 	return ms;
 }
 
-static void settle_durations(struct import *im)
+static void finalize_durations(struct import *im)
 {
 	int64_t interval_ms = limit_duration(im, "interval", PROBE_INTERVAL_MS, DAY_MS);
 
@@ -451,7 +452,7 @@ static void remove_keys(json_t *object)
 	}
 }
 
-/* COMPANIONS is taken. */
+/* Takes ownership of COMPANIONS. */
 static void add_companions(struct import *im, json_t *companions)
 {
 	json_t *monitor;
@@ -483,16 +484,16 @@ void import_end(struct import *im)
 	remove_keys(im->monitor);
 	remove_keys(json_object_get(im->monitor, "labels"));
 	if (!im->refused) {
-		settle_name(im);
-		settle_external_id(im);
-		settle_durations(im);
-		import_settle_redirects(im);
-		import_settle_client(im);
-		import_settle_credential_hosts(im);
+		finalize_name(im);
+		finalize_external_id(im);
+		finalize_durations(im);
+		import_finalize_redirects(im);
+		import_finalize_client(im);
+		import_finalize_credential_hosts(im);
 		satisfy_schema(im);
 	}
 	if (im->refused)
-		report_refusal(im);
+		report_skipped(im);
 	else
 		json_array_append_new(im->monitors, in_order(im->monitor));
 	end(im);

@@ -62,13 +62,13 @@ static void imitate(struct import *im, const struct import_client *client, struc
 {
 	if (client->only_http1) {
 		import_set(im, "request.http_version", json_string("1.1"));
-		import_say(im, IMPORT_MAPPED, FIELD, "request.http_version",
+		import_report_field(im, IMPORT_MAPPED, FIELD, "request.http_version",
 			"%s uses HTTP/1.1. Without this line quorate prefers HTTP/2",
 			im->format->title);
 	}
 	if (client->compresses && !all.with_encoding) {
 		import_set(im, "request.compression", json_true());
-		import_say(im, IMPORT_MAPPED, FIELD, "request.compression",
+		import_report_field(im, IMPORT_MAPPED, FIELD, "request.compression",
 			"%s asks for a compressed body", im->format->title);
 	}
 	if (client->accept)
@@ -78,25 +78,25 @@ static void imitate(struct import *im, const struct import_client *client, struc
 static void report(struct import *im, const struct import_client *client, struct requests all)
 {
 	if (all.without_agent)
-		import_say(im, IMPORT_APPROXIMATED, FIELD, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, FIELD, NULL,
 			"User-Agent is quorate's, and not %s. If a firewall or a log filter knows that name, "
 			"change its rule, or set the header",
 			client->agent);
 	if (all.without_cache_control && !client->bypasses_caches)
-		import_say(im, IMPORT_APPROXIMATED, FIELD, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, FIELD, NULL,
 			"quorate also sends Cache-Control: no-cache, so a cache may pass each check on to the server");
 	if (all.untyped_body)
-		import_say(im, IMPORT_APPROXIMATED, FIELD, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, FIELD, NULL,
 			"a body without Content-Type is sent as application/x-www-form-urlencoded; "
 			"set the header if the site needs another type");
 	if (all.redirects_method && client->redirects_to_get)
-		import_say(im, IMPORT_APPROXIMATED, FIELD, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, FIELD, NULL,
 			"after status 301 or 302, %s changes every method to GET. quorate changes only POST, "
 			"as browsers do, and repeats the others at the new URL",
 			im->format->title);
 }
 
-void import_settle_client(struct import *im)
+void import_finalize_client(struct import *im)
 {
 	if (!import_get(im, "http") && !import_get(im, "journey"))
 		return;

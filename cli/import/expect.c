@@ -90,7 +90,7 @@ void import_json_bound(struct import *im, const char *pointer, const char *opera
 {
 	bool less = operator[0] == '<';
 
-	if (operator[1] == '=') /* a bound that is allowed itself is moved by a millionth */
+	if (operator[1] == '=') /* an inclusive bound is moved by a millionth */
 		bound += less ? 1e-6 : -1e-6;
 	import_append(im, "expect.json",
 		json_pack("{s:s, s:f}", "pointer", pointer, less ? "less" : "greater", bound));
@@ -125,11 +125,11 @@ bool import_registration(struct import *im, const char *target, json_t *days)
 void import_heartbeat(struct import *im, const char *field, json_t *period)
 {
 	if (!period) {
-		import_refuse(im, field,
+		import_skip(im, field,
 			"the monitor is skipped: a heartbeat needs the time between two reports");
 		return;
 	}
 	import_set(im, "heartbeat", period);
-	import_say(im, IMPORT_APPROXIMATED, field, "heartbeat",
+	import_report_field(im, IMPORT_APPROXIMATED, field, "heartbeat",
 		"the job must report to a new URL, which 'quorate monitor heartbeat NAME' shows. A report may be late by expect.grace");
 }

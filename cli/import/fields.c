@@ -114,15 +114,15 @@ static const char *accepted(enum import_as as)
 					      : "a number above 0";
 }
 
-void import_needless(struct import *im, const char *field, const json_t *value UNUSED)
+void import_ignored(struct import *im, const char *field, const json_t *value UNUSED)
 {
-	import_say(
+	import_report_field(
 		im, IMPORT_MAPPED, field, NULL, "has no equivalent, and affects no check or alert");
 }
 
-void import_beside(struct import *im, const char *field, const json_t *value UNUSED)
+void import_handled_elsewhere(struct import *im, const char *field, const json_t *value UNUSED)
 {
-	import_say(im, IMPORT_MAPPED, field, NULL, "read together with another field");
+	import_report_field(im, IMPORT_MAPPED, field, NULL, "read together with another field");
 }
 
 static bool is_zero(const json_t *value)
@@ -138,7 +138,7 @@ static json_t *cut(json_t *value, size_t max_bytes, bool *shorter)
 	*shorter = max_bytes > 0 && text && strlen(text) > max_bytes;
 	if (!*shorter)
 		return value;
-	while (((unsigned char)text[max_bytes] & 0xc0) == 0x80) /* inside of a character */
+	while (((unsigned char)text[max_bytes] & 0xc0) == 0x80) /* inside a UTF-8 sequence */
 		max_bytes--;
 	json_t *out = json_stringn(text, max_bytes);
 	json_decref(value);
@@ -153,7 +153,7 @@ static void map_field(
 
 	if (!to) {
 		bool unset = row->as >= AS_MS && is_zero(value);
-		import_say(im, unset ? IMPORT_MAPPED : IMPORT_IMPOSSIBLE, field, row->to,
+		import_report_field(im, unset ? IMPORT_MAPPED : IMPORT_IMPOSSIBLE, field, row->to,
 			unset ? "0: not set" : "invalid value; expected: %s", accepted(row->as));
 		return;
 	}
@@ -163,25 +163,25 @@ static void map_field(
 		return;
 	}
 	import_set(im, row->to, to);
-	import_say(im, IMPORT_APPROXIMATED, field, row->to, "truncated after %zu bytes",
+	import_report_field(im, IMPORT_APPROXIMATED, field, row->to, "truncated after %zu bytes",
 		row->max_bytes);
 }
 
-static void take_field(
+static void convert_field(
 	struct import *im, const char *field, const json_t *value, const struct import_field *row)
 {
-	if (row->take)
-		row->take(im, field, value);
+	if (row->convert)
+		row->convert(im, field, value);
 	else if (row->inner)
 		import_inner(im, field, value, row->inner);
 	else if (row->note)
-		import_say(im, row->fate, field, NULL, "%s", row->note);
+		import_report_field(im, row->fate, field, NULL, "%s", row->note);
 	else if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (row->to)
 		map_field(im, field, value, row);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "%s", row->why);
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL, "%s", row->why);
 }
 
 void import_fields(struct import *im, const json_t *object, const char *prefix,
@@ -197,12 +197,13 @@ void import_fields(struct import *im, const json_t *object, const char *prefix,
 		while (row->name && strcmp(row->name, name) != 0)
 			row++;
 		if (row->name)
-			take_field(im, field, value, row);
+			convert_field(im, field, value, row);
 		else
-			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 				"unknown field; its value was not used");
 		if (im->n_lines == before && !im->refused) /* each field has its line */
-			import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "a value of the wrong type");
+			import_report_field(
+				im, IMPORT_IMPOSSIBLE, field, NULL, "a value of the wrong type");
 		free(field);
 	}
 }
@@ -213,7 +214,7 @@ void import_inner(
 	char *prefix = mem_printf("%s.", field);
 
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else
 		import_fields(im, value, prefix, table);
 	free(prefix);

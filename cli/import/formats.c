@@ -90,8 +90,8 @@ void import_free(struct import *im)
 
 /* ---- reading */
 
-/* Says which format the file has instead, if it is known. */
-static void refuse_document(
+/* Prints an error, and names the format that the file has instead, if it is known. */
+static void reject_document(
 	const struct import *im, const char *name, const json_t *root, FILE *err)
 {
 	text_printf(err, "%s: not a file of %s; accepted: %s\n", name, im->format->title,
@@ -102,14 +102,14 @@ static void refuse_document(
 				name, formats[i]->title, formats[i]->name, name);
 }
 
-/* ROOT is taken; NULL: it could not be read. */
+/* Takes ownership of ROOT, which is NULL if the file could not be read. */
 static int add_document(struct import *im, const char *name, json_t *root, FILE *err)
 {
 	const char *kind = root ? im->format->recognize(root) : NULL;
 
 	if (!kind) {
 		if (root)
-			refuse_document(im, name, root, err);
+			reject_document(im, name, root, err);
 		json_decref(root);
 		return -1;
 	}

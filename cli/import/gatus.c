@@ -15,13 +15,13 @@
 
 /* ---- fields of an endpoint */
 
-/* Gatus sends a datagram only if there is a body, and waits for an answer only then. */
-static void expect_answer(struct import *im)
+/* Gatus sends a datagram only if there is a body, and waits for a response only then. */
+static void allow_udp_silence(struct import *im)
 {
 	if (!import_is_empty(json_object_get(im->source, "body")))
 		return;
 	import_set(im, "expect.silence", json_true());
-	import_say(im, IMPORT_APPROXIMATED, "url", "expect.silence",
+	import_report_field(im, IMPORT_APPROXIMATED, "url", "expect.silence",
 		"without a body, Gatus sends nothing and calls every address healthy. An empty "
 		"datagram is sent here, and only a refusal is a failure");
 }
@@ -38,7 +38,7 @@ static bool is_websocket(const struct import *im)
 	return url_scheme_is(url, "ws") || url_scheme_is(url, "wss");
 }
 
-/* BODY is sent as it stands, so its backslashes are no escapes. */
+/* BODY is sent literally, so its backslashes must be escaped. */
 static void map_datagram(struct import *im, const char *field, const char *body)
 {
 	char *send = mem_array(2 * strlen(body) + 1, 1), *out = send;
@@ -60,7 +60,7 @@ static void map_ssh(struct import *im, const char *field, const char *address)
 	import_set(im, "request.dialogue", json_pack("[{s:s}]", "expect_regex", "SSH-"));
 }
 
-static void take_url(struct import *im, const char *field, const json_t *value)
+static void convert_url(struct import *im, const char *field, const json_t *value)
 {
 	static const struct {
 		const char *scheme, *type;
@@ -97,17 +97,17 @@ static void take_url(struct import *im, const char *field, const json_t *value)
 			if (url_scheme_is(url, "grpcs"))
 				import_set(im, "request.tls", json_true());
 			if (url_scheme_is(url, "udp"))
-				expect_answer(im);
+				allow_udp_silence(im);
 			return;
 		}
-	import_refuse(im, field,
+	import_skip(im, field,
 		"the monitor is skipped; accepted: http, https, ws, wss, tcp, udp, grpc, tls, starttls, ssh and icmp, and name servers");
 }
 
 static const struct import_field dns_fields[] = {
 	{.name = "query-name", .to = "dns"}, {.name = "query-type", .to = "request.record"}, {0}};
 
-static void take_dns(struct import *im, const char *field UNUSED, const json_t *value)
+static void convert_dns(struct import *im, const char *field UNUSED, const json_t *value)
 {
 	import_fields(im, value, "dns.", dns_fields);
 }
@@ -140,7 +140,7 @@ static char *filled_body(const struct import *im, const json_t *value)
 	return body;
 }
 
-static void take_body(struct import *im, const char *field, const json_t *value)
+static void convert_body(struct import *im, const char *field, const json_t *value)
 {
 	char *body = filled_body(im, value);
 	json_t *query = json_pack("{s:s}", "query", body);
@@ -149,12 +149,13 @@ static void take_body(struct import *im, const char *field, const json_t *value)
 				: NULL;
 
 	if (strstr(body, "[RANDOM_STRING") || strstr(body, "[LOCAL_"))
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"[RANDOM_STRING_N] and [LOCAL_ADDRESS] are sent as they are written");
 	if (!*body)
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (url_scheme_is(value_text(im->source, "url", ""), "ssh"))
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "no command is run over SSH");
+		import_report_field(
+			im, IMPORT_IMPOSSIBLE, field, NULL, "no command is run over SSH");
 	else if (sends_datagrams(im))
 		map_datagram(im, field, body);
 	else if (is_websocket(im))
@@ -168,40 +169,42 @@ static void take_body(struct import *im, const char *field, const json_t *value)
 	json_decref(query);
 }
 
-static void take_graphql(struct import *im, const char *field, const json_t *value)
+static void convert_graphql(struct import *im, const char *field, const json_t *value)
 {
 	if (import_flag(value) == 1)
 		import_default_header(im, field, "Content-Type", "application/json");
-	import_beside(im, field, value);
+	import_handled_elsewhere(im, field, value);
 }
 
-static void take_alerts(
+static void convert_alerts(
 	struct import *im UNUSED, const char *field UNUSED, const json_t *value UNUSED)
 {
-	import_say(im, IMPORT_MAPPED, field, NULL, "%s", "the policy of alerts");
+	import_report_field(im, IMPORT_MAPPED, field, NULL, "%s", "the policy of alerts");
 }
 
-static void take_network(struct import *im, const char *field, const json_t *value)
+static void convert_network(struct import *im, const char *field, const json_t *value)
 {
 	const char *network = json_string_value(value) ? json_string_value(value) : "";
 
 	if (!import_get(im, "ping"))
-		import_say(im, IMPORT_MAPPED, field, NULL, "Gatus applies it only to icmp://");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "Gatus applies it only to icmp://");
 	else if (strcmp(network, "ip4") == 0 || strcmp(network, "ip6") == 0)
 		import_map(im, field, "request.family", json_sprintf("ipv%s", network + 2));
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "either family");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "either family");
 }
 
-static void take_proxy(struct import *im, const char *field, const json_t *value)
+static void convert_proxy(struct import *im, const char *field, const json_t *value)
 {
 	import_proxy(im, field, value_text(value, "", ""));
 }
 
-static const struct import_field oauth_fields[] = {IMPORT_BESIDE("token-url"),
-	IMPORT_BESIDE("client-id"), IMPORT_BESIDE("client-secret"), IMPORT_BESIDE("scopes"), {0}};
+static const struct import_field oauth_fields[] = {IMPORT_ELSEWHERE("token-url"),
+	IMPORT_ELSEWHERE("client-id"), IMPORT_ELSEWHERE("client-secret"),
+	IMPORT_ELSEWHERE("scopes"), {0}};
 
-static void take_oauth(struct import *im, const char *field, const json_t *value)
+static void convert_oauth(struct import *im, const char *field, const json_t *value)
 {
 	char *scope = value_join(json_object_get(value, "scopes"), " ");
 
@@ -211,65 +214,65 @@ static void take_oauth(struct import *im, const char *field, const json_t *value
 	free(scope);
 }
 
-static const struct import_field tls_fields[] = {IMPORT_BESIDE("certificate-file"),
-	IMPORT_BESIDE("private-key-file"),
+static const struct import_field tls_fields[] = {IMPORT_ELSEWHERE("certificate-file"),
+	IMPORT_ELSEWHERE("private-key-file"),
 	{.name = "renegotiation", .why = "there is no such option; OpenSSL's default applies"},
 	{0}};
 
-static void take_tls(struct import *im, const char *field, const json_t *value)
+static void convert_tls(struct import *im, const char *field, const json_t *value)
 {
 	import_certificate_files(im, field, value_text(value, "certificate-file", ""),
 		value_text(value, "private-key-file", ""));
 	import_fields(im, value, "client.tls.", tls_fields);
 }
 
-static void take_cookies(struct import *im, const char *field, const json_t *value)
+static void convert_cookies(struct import *im, const char *field, const json_t *value)
 {
 	if (import_flag(value) != 1) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "false: cookies are not kept");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "false: cookies are not kept");
 		return;
 	}
 	import_set(im, "request.cookies", json_true());
-	import_say(im, IMPORT_APPROXIMATED, field, "request.cookies",
+	import_report_field(im, IMPORT_APPROXIMATED, field, "request.cookies",
 		"Gatus keeps cookies from one check to the next; here each check begins without any");
 }
 
 static const struct import_field client_fields[] = {
 	{.name = "timeout", .to = "timeout"},
-	{.name = "insecure", .take = import_insecure},
+	{.name = "insecure", .convert = import_insecure},
 	{.name = "ignore-redirect",
 		.fate = IMPORT_MAPPED,
 		.note = "redirects are followed, or not, as before"},
-	{.name = "store-cookies", .take = take_cookies},
-	{.name = "network", .take = take_network},
-	{.name = "proxy-url", .take = take_proxy},
+	{.name = "store-cookies", .convert = convert_cookies},
+	{.name = "network", .convert = convert_network},
+	{.name = "proxy-url", .convert = convert_proxy},
 	{.name = "dns-resolver", .why = "a check uses the name servers of its probe"},
-	{.name = "oauth2", .take = take_oauth},
+	{.name = "oauth2", .convert = convert_oauth},
 	{.name = "identity-aware-proxy",
 		.why = "Google's credentials are not used; request.auth.token can be a secret"},
-	{.name = "tls", .take = take_tls},
+	{.name = "tls", .convert = convert_tls},
 	{.name = "tunnel", .why = "there are no tunnels: a probe in that network can check"},
 	{0},
 };
 
-static void take_ssh(struct import *im, const char *field, const json_t *value)
+static void convert_ssh(struct import *im, const char *field, const json_t *value)
 {
 	if (*value_text(value, "username", "") || *value_text(value, "password", "") ||
 		*value_text(value, "private-key", ""))
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"the check does not log in; it expects the server's greeting");
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 }
 
-static void take_client(struct import *im, const char *field, const json_t *value)
+static void convert_client(struct import *im, const char *field, const json_t *value)
 {
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	import_fields(im, value, "client.", client_fields);
 }
 
-static void take_labels(struct import *im, const char *field, const json_t *value)
+static void convert_labels(struct import *im, const char *field, const json_t *value)
 {
 	json_t *labels = json_object(), *text;
 	const char *name;
@@ -285,26 +288,26 @@ static const struct import_field endpoint_fields[] = {
 	{.name = "enabled", .to = "enabled", .as = AS_FLAG},
 	{.name = "name", .to = "name"},
 	{.name = "group", .to = "service"},
-	{.name = "url", .take = take_url},
-	{.name = "method", .take = import_method},
-	{.name = "body", .take = take_body},
-	{.name = "graphql", .take = take_graphql},
-	{.name = "headers", .take = import_headers},
-	{.name = "extra-labels", .take = take_labels},
+	{.name = "url", .convert = convert_url},
+	{.name = "method", .convert = import_method},
+	{.name = "body", .convert = convert_body},
+	{.name = "graphql", .convert = convert_graphql},
+	{.name = "headers", .convert = import_headers},
+	{.name = "extra-labels", .convert = convert_labels},
 	{.name = "interval", .to = "interval"},
-	{.name = "conditions", .take = gatus_conditions},
-	{.name = "alerts", .take = take_alerts},
-	{.name = "maintenance-windows", .take = import_beside},
-	{.name = "dns", .take = take_dns},
-	{.name = "ssh", .take = take_ssh},
-	{.name = "client", .take = take_client},
-	IMPORT_NEEDLESS("ui"),
-	{.name = "store", .take = gatus_store},
+	{.name = "conditions", .convert = gatus_conditions},
+	{.name = "alerts", .convert = convert_alerts},
+	{.name = "maintenance-windows", .convert = import_handled_elsewhere},
+	{.name = "dns", .convert = convert_dns},
+	{.name = "ssh", .convert = convert_ssh},
+	{.name = "client", .convert = convert_client},
+	IMPORT_IGNORED("ui"),
+	{.name = "store", .convert = gatus_store},
 	{.name = "always-run", .why = "a journey ends at the first step that fails"},
 	{0},
 };
 
-/* Gatus reads fields in any order, but here each needs to know those before it in this list. */
+/* Gatus reads fields in any order, but here the conversion of each depends on those before it in this list. */
 static json_t *in_order(const json_t *endpoint)
 {
 	static const char *const first[] = {"url", "dns", "headers", "graphql", "body"};
@@ -324,9 +327,9 @@ static void drop_unused(struct import *im)
 		   import_get(im, "websocket");
 
 	if (!import_get(im, "http") && !tls)
-		json_decref(import_take(im, "request.verify"));
+		json_decref(import_remove(im, "request.verify"));
 	if (!import_get(im, "http"))
-		json_decref(import_take(im, "request.cookies"));
+		json_decref(import_remove(im, "request.cookies"));
 }
 
 void gatus_endpoint_fields(struct import *im)
@@ -340,7 +343,7 @@ void gatus_endpoint_fields(struct import *im)
 		import_flag(value_at(im->source, "client.ignore-redirect")) == 1)
 		return;
 	import_set(im, "expect.follow", json_integer(HOPS_MAX));
-	import_say(im, IMPORT_APPROXIMATED, "redirects", "expect.follow",
+	import_report_field(im, IMPORT_APPROXIMATED, "redirects", "expect.follow",
 		"Gatus follows redirects until its timeout; quorate follows at most %d", HOPS_MAX);
 }
 
@@ -377,10 +380,10 @@ static const struct import_field external_fields[] = {
 	{.name = "enabled", .to = "enabled", .as = AS_FLAG},
 	{.name = "name", .to = "name"},
 	{.name = "group", .to = "service"},
-	IMPORT_NEEDLESS("token"),
-	IMPORT_BESIDE("heartbeat"),
-	{.name = "alerts", .take = take_alerts},
-	IMPORT_BESIDE("maintenance-windows"),
+	IMPORT_IGNORED("token"),
+	IMPORT_ELSEWHERE("heartbeat"),
+	{.name = "alerts", .convert = convert_alerts},
+	IMPORT_ELSEWHERE("maintenance-windows"),
 	{0},
 };
 
@@ -393,7 +396,8 @@ static void convert_external(struct import *im, const json_t *endpoint, const js
 	import_fields(im, endpoint, "external-endpoints.", external_fields);
 	import_heartbeat(im, "external-endpoints", json_string(timed ? interval : LONGEST_SILENCE));
 	if (!timed)
-		import_say(im, IMPORT_APPROXIMATED, "external-endpoints.heartbeat", "heartbeat",
+		import_report_field(im, IMPORT_APPROXIMATED, "external-endpoints.heartbeat",
+			"heartbeat",
 			"not set: Gatus accepts any silence. Here a report is expected every " LONGEST_SILENCE);
 	gatus_alerts(im, "alerts", json_object_get(endpoint, "alerts"), alerting);
 	end_endpoint(im, endpoint);
@@ -403,7 +407,7 @@ static void convert_external(struct import *im, const json_t *endpoint, const js
 
 #define SEPARATELY "each separately"
 
-static void take_window(struct import *im, const char *field, const json_t *value)
+static void convert_window(struct import *im, const char *field, const json_t *value)
 {
 	gatus_window(im, field, value, NULL);
 }
@@ -415,22 +419,22 @@ static const struct import_field root_fields[] = {
 		.note = SEPARATELY}, /* the name of endpoints before version 3.3 */
 	{.name = "external-endpoints", .fate = IMPORT_MAPPED, .note = SEPARATELY},
 	{.name = "suites", .fate = IMPORT_MAPPED, .note = SEPARATELY},
-	{.name = "maintenance", .take = take_window},
+	{.name = "maintenance", .convert = convert_window},
 	{.name = "alerting", .why = IMPORT_CHANNELS},
 	{.name = "security",
 		.why = "access is controlled by the roles of API keys: quorate key add"},
 	{.name = "connectivity", .why = "a probe tests its own network: anchors in probe.yml"},
 	{.name = "remote", .why = "pass the other instance's configuration on the command line"},
 	{.name = "tunneling", .why = "there are no tunnels: a probe in that network can check"},
-	IMPORT_NEEDLESS("debug"),
-	IMPORT_NEEDLESS("metrics"),
-	IMPORT_NEEDLESS("skip-invalid-config-update"),
-	IMPORT_NEEDLESS("disable-monitoring-lock"),
-	IMPORT_NEEDLESS("concurrency"),
-	IMPORT_NEEDLESS("storage"),
-	IMPORT_NEEDLESS("web"),
-	IMPORT_NEEDLESS("ui"),
-	IMPORT_NEEDLESS("announcements"),
+	IMPORT_IGNORED("debug"),
+	IMPORT_IGNORED("metrics"),
+	IMPORT_IGNORED("skip-invalid-config-update"),
+	IMPORT_IGNORED("disable-monitoring-lock"),
+	IMPORT_IGNORED("concurrency"),
+	IMPORT_IGNORED("storage"),
+	IMPORT_IGNORED("web"),
+	IMPORT_IGNORED("ui"),
+	IMPORT_IGNORED("announcements"),
 	{0},
 };
 
@@ -461,7 +465,7 @@ static void convert_file(struct import *im, const json_t *written, const json_t 
 	import_begin(im, root, "the configuration");
 	import_fields(im, root, "", root_fields);
 	if (missing)
-		import_say(im, IMPORT_IMPOSSIBLE, "$...", NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, "$...", NULL,
 			"environment variables that are not set here stay as they are written; run "
 			"the import where Gatus has them");
 	import_end_other(im);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* When Gatus tells people, and when it does not: thresholds of failures in a row, and windows. */
+/* When Gatus notifies and when it does not: thresholds of consecutive failures, and maintenance windows. */
 #include "cli/import/gatus_internal.h"
 
 #include "proto/base/plural.h"
@@ -11,7 +11,7 @@
 #define FAILURES  3 /* the defaults of Gatus */
 #define SUCCESSES 2
 
-/* The smallest values of all alerts that are enabled: the first to be told. */
+/* The smallest values of all enabled alerts, that is, those of the earliest notification. */
 struct thresholds {
 	int64_t failures, successes, remind_ms;
 	int alerts;
@@ -77,7 +77,7 @@ void gatus_alerts(
 			import_set(im, "memo", json_string(description));
 	}
 	if (t.alerts == 0) {
-		import_say(im, IMPORT_APPROXIMATED, field, NULL, IMPORT_NOBODY_NOTIFIED);
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL, IMPORT_NOBODY_NOTIFIED);
 		return;
 	}
 	if (import_get(im, "heartbeat"))
@@ -88,15 +88,16 @@ void gatus_alerts(
 	set_duration(im, "alert.recovered_after", (t.successes - 1) * interval_ms);
 	set_duration(im, "alert.remind", t.remind_ms);
 	if (interval_ms == 0)
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL,
 			"the first failed or missing report opens the alert");
 	else
-		import_say(im, IMPORT_APPROXIMATED, field, t.failures > 1 ? "alert.after" : NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, field,
+			t.failures > 1 ? "alert.after" : NULL,
 			"%lld failure%s in a row, and %lld %s: the quorum confirms both within seconds, and the alert "
 			"opens and closes when they have lasted for that many intervals",
 			(long long)t.failures, PLURAL_S(t.failures), (long long)t.successes,
 			PLURAL(t.successes, "success", "successes"));
-	import_say(im, IMPORT_IMPOSSIBLE, "alerts.type", NULL, IMPORT_CHANNELS);
+	import_report_field(im, IMPORT_IMPOSSIBLE, "alerts.type", NULL, IMPORT_CHANNELS);
 }
 
 void gatus_window(struct import *im, const char *field, const json_t *window, const char *monitor)
@@ -106,14 +107,14 @@ void gatus_window(struct import *im, const char *field, const json_t *window, co
 
 	if (import_flag(json_object_get(window, "enabled")) == 0 ||
 		!json_object_get(window, "start")) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "not enabled");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "not enabled");
 	} else {
 		import_window(im, &(struct import_window){.monitors = monitors,
 					  .every = *days ? days : "day",
 					  .at = value_text(window, "start", "00:00"),
 					  .length = value_text(window, "duration", "1h"),
 					  .zone = value_text(window, "timezone", "UTC")});
-		import_say(im, IMPORT_MAPPED, field, NULL, "in a command below");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "in a command below");
 	}
 	json_decref(monitors);
 	free(days);

@@ -71,7 +71,7 @@ static json_t *whole(const struct gatus_condition *c, const char *around)
 /* ---- the body of each type of endpoint */
 
 /* The body of a DNS response is a record: of MX only the host. Gatus writes names with their last dot. */
-static const char *about_records(struct import *im, const struct gatus_condition *c)
+static const char *convert_record_condition(struct import *im, const struct gatus_condition *c)
 {
 	const char *type = value_text(im->source, "dns.query-type", "A");
 	char *pattern = gatus_argument(c, "pat("), *regex;
@@ -105,7 +105,7 @@ static const char *about_records(struct import *im, const struct gatus_condition
 	return NULL;
 }
 
-static const char *about_dialogue(struct import *im, const struct gatus_condition *c)
+static const char *convert_dialogue_condition(struct import *im, const struct gatus_condition *c)
 {
 	json_t *step = json_array_get(import_get(im, "request.dialogue"), 1);
 
@@ -116,7 +116,7 @@ static const char *about_dialogue(struct import *im, const struct gatus_conditio
 	return NULL;
 }
 
-static const char *about_whole_body(struct import *im, const struct gatus_condition *c)
+static const char *convert_whole_body_condition(struct import *im, const struct gatus_condition *c)
 {
 	char *pattern = gatus_argument(c, "pat(");
 	size_t n = pattern ? strlen(pattern) : 0;
@@ -147,7 +147,7 @@ static char *pointer_of(const struct gatus_condition *c)
 	return import_pointer(path, n - (c->left[0] != '[' && n > 0));
 }
 
-static const char *about_value(
+static const char *convert_value_condition(
 	struct import *im, const struct gatus_condition *c, const char *pointer)
 {
 	double bound = gatus_bound(c);
@@ -162,22 +162,22 @@ static const char *about_value(
 	else
 		import_json_text(im, pointer, c->right, gatus_is(c, "=="));
 	if (!compares_texts(c))
-		import_say(im, IMPORT_APPROXIMATED, FIELD, "expect.json",
+		import_report_field(im, IMPORT_APPROXIMATED, FIELD, "expect.json",
 			"< and >: Gatus cuts off fractions, and takes a missing value or a text for 0. Here "
 			"the value must be a number, and is compared exactly");
 	else if (gatus_is(c, "!="))
-		import_say(im, IMPORT_APPROXIMATED, FIELD, "expect.json",
+		import_report_field(im, IMPORT_APPROXIMATED, FIELD, "expect.json",
 			"!=: Gatus also accepts a response without this value; here it must exist");
 	return NULL;
 }
 
-const char *gatus_about_body(struct import *im, const struct gatus_condition *c)
+const char *gatus_convert_body(struct import *im, const struct gatus_condition *c)
 {
 	char *pointer = pointer_of(c);
 	const char *why;
 
 	if (import_get(im, "dns"))
-		why = about_records(im, c);
+		why = convert_record_condition(im, c);
 	else if (import_get(im, "grpc"))
 		why = gatus_is(c, "==") && strcmp(c->right, "SERVING") == 0
 			      ? NULL
@@ -185,15 +185,17 @@ const char *gatus_about_body(struct import *im, const struct gatus_condition *c)
 	else if (!pointer)
 		why = "accepted: a path of names and indexes";
 	else if (import_get(im, "tcp"))
-		why = *pointer ? "a dialogue is not read as JSON" : about_dialogue(im, c);
+		why = *pointer ? "a dialogue is not read as JSON"
+			       : convert_dialogue_condition(im, c);
 	else
-		why = *pointer ? about_value(im, c, pointer) : about_whole_body(im, c);
+		why = *pointer ? convert_value_condition(im, c, pointer)
+			       : convert_whole_body_condition(im, c);
 	free(pointer);
 	return why;
 }
 
 /* "has([BODY].errors) == false". For Gatus, null is no value. */
-const char *gatus_about_presence(struct import *im, const struct gatus_condition *c)
+const char *gatus_convert_presence(struct import *im, const struct gatus_condition *c)
 {
 	char *pointer = pointer_of(c);
 	bool wanted = (strcmp(c->right, "true") == 0) == gatus_is(c, "==");
@@ -209,7 +211,8 @@ const char *gatus_about_presence(struct import *im, const struct gatus_condition
 	} else {
 		import_append(im, "expect.json",
 			json_pack("{s:s, s:b}", "pointer", pointer, "exists", 0));
-		import_say(im, IMPORT_APPROXIMATED, "conditions: has([BODY]", "expect.json",
+		import_report_field(im, IMPORT_APPROXIMATED, "conditions: has([BODY]",
+			"expect.json",
 			"false: Gatus also accepts the value null, and a body that is not JSON; here both fail");
 	}
 	free(pointer);
@@ -226,7 +229,7 @@ static char *at_least(char kind, double n)
 	return mem_printf("(?%c\\[(?:(?&item),){%.0f}\\s*[^]\\s]|(?!\\[).{%.0f})", kind, n - 1, n);
 }
 
-const char *gatus_about_length(struct import *im, const struct gatus_condition *c)
+const char *gatus_convert_length(struct import *im, const struct gatus_condition *c)
 {
 	static const char item[] =
 		"(?(DEFINE)(?<item>(?:[^][{}\",]++|\"(?:[^\"\\\\]++|\\\\.)*+\"|[[{](?:(?&item)|,)*+[]}])++))";

@@ -121,21 +121,21 @@ static bool holds(const struct gatus_condition *c, const char *text)
 		       ? c->operator[1] == '=' : (value < bound) == (c->operator[0] == '<');
 }
 
-/* ---- what a condition can be about. Each returns NULL, or why there is no such expectation. */
+/* ---- one converter per placeholder. Each returns NULL, or why there is no such expectation. */
 
-static const char *about_connection(struct import *im, const struct gatus_condition *c)
+static const char *convert_connected(struct import *im, const struct gatus_condition *c)
 {
 	if (holds(c, "true"))
 		return NULL;
 	if (holds(c, "false") && import_get(im, "tcp"))
 		import_set(im, "expect.port", json_string("closed"));
 	else
-		import_refuse(im, "conditions: [CONNECTED]",
+		import_skip(im, "conditions: [CONNECTED]",
 			"the monitor is skipped: only a TCP port can be expected to be unreachable (expect.port: closed)");
 	return NULL;
 }
 
-static const char *about_time(struct import *im, const struct gatus_condition *c)
+static const char *convert_time_condition(struct import *im, const struct gatus_condition *c)
 {
 	const char *path = import_get(im, "ping") ? "expect.rtt" : "expect.response_time";
 	double ms = trunc(gatus_bound(c));
@@ -156,7 +156,7 @@ static const char *about_time(struct import *im, const struct gatus_condition *c
 	return NULL;
 }
 
-/* The whole days that C wants to be left, or -1. */
+/* The whole days that C requires to be left, or -1. */
 static json_int_t days_of(const struct gatus_condition *c)
 {
 	double ms = gatus_bound(c);
@@ -165,7 +165,8 @@ static json_int_t days_of(const struct gatus_condition *c)
 							   : - 1;
 }
 
-static const char *about_certificate(struct import *im, const struct gatus_condition *c)
+static const char *convert_certificate_expiration(
+	struct import *im, const struct gatus_condition *c)
 {
 	json_int_t days = days_of(c);
 
@@ -177,7 +178,7 @@ static const char *about_certificate(struct import *im, const struct gatus_condi
 	return NULL;
 }
 
-static const char *about_domain(struct import *im, const struct gatus_condition *c)
+static const char *convert_domain_expiration(struct import *im, const struct gatus_condition *c)
 {
 	if (days_of(c) == -1)
 		return "accepted: a duration that must be left";
@@ -187,7 +188,7 @@ static const char *about_domain(struct import *im, const struct gatus_condition 
 		       : "the URL has no domain";
 }
 
-static const char *about_address(struct import *im, const struct gatus_condition *c)
+static const char *convert_ip_condition(struct import *im, const struct gatus_condition *c)
 {
 	char *host = import_host(value_text(im->source, "url", "")),
 	     *pattern = gatus_argument(c, "pat(");
@@ -207,15 +208,15 @@ static const char *about_address(struct import *im, const struct gatus_condition
 				  : "accepted: addresses that a host name must or must not have";
 }
 
-/* The conditions of this kind are judged together, by settle_status() and settle_rcode(). */
-static const char *about_status(struct import *im, const struct gatus_condition *c)
+/* The conditions of this kind are evaluated together, by finalize_status() and finalize_rcode(). */
+static const char *check_status_condition(struct import *im, const struct gatus_condition *c)
 {
 	return import_get(im, "http") || holds(c, "0")
 		       ? NULL
 		       : "only HTTP has a status; in Gatus this never holds";
 }
 
-static const char *about_rcode(struct import *im, const struct gatus_condition *c UNUSED)
+static const char *check_rcode_condition(struct import *im, const struct gatus_condition *c UNUSED)
 {
 	return import_get(im, "dns") ? NULL : "only a DNS query has a response code";
 }
@@ -223,22 +224,23 @@ static const char *about_rcode(struct import *im, const struct gatus_condition *
 static const struct {
 	const char *left;
 	const char *words; /* for the report */
-	const char *(*take)(struct import *im, const struct gatus_condition *c);
+	const char *(*convert)(struct import *im, const struct gatus_condition *c);
 	const char *unreachable; /* its value without a response; NULL: the condition fails then */
 } subjects[] = {
-	{"[STATUS]", "expect.status", about_status, "0"},
-	{"[CONNECTED]", "", about_connection, "false"},
+	{"[STATUS]", "expect.status", check_status_condition, "0"},
+	{"[CONNECTED]", "", convert_connected, "false"},
 	{"[RESPONSE_TIME]", "expect.response_time or expect.rtt, unless the timeout is shorter",
-		about_time, "0"},
+		convert_time_condition, "0"},
 	{"[CERTIFICATE_EXPIRATION]", "expect.certificate_days, rounded up to whole days",
-		about_certificate, "0"},
-	{"[DNS_RCODE]", "expect.rcode", about_rcode, ""},
-	{"[BODY]", "", gatus_about_body, ""},
-	{"has([BODY]", "expect.json", gatus_about_presence, "false"},
-	{"len([BODY]", "a regular expression that counts items or characters", gatus_about_length,
+		convert_certificate_expiration, "0"},
+	{"[DNS_RCODE]", "expect.rcode", check_rcode_condition, ""},
+	{"[BODY]", "", gatus_convert_body, ""},
+	{"has([BODY]", "expect.json", gatus_convert_presence, "false"},
+	{"len([BODY]", "a regular expression that counts items or characters", gatus_convert_length,
 		"0"},
-	{"[IP]", "a dns monitor of its own", about_address, NULL},
-	{"[DOMAIN_EXPIRATION]", "a registration monitor of its own", about_domain, NULL},
+	{"[IP]", "a dns monitor of its own", convert_ip_condition, NULL},
+	{"[DOMAIN_EXPIRATION]", "a registration monitor of its own", convert_domain_expiration,
+		NULL},
 };
 
 /* ---- codes: what all conditions allow together */
@@ -285,7 +287,7 @@ static bool all_hold(const json_t *conditions, const char *left, const char *tex
 	return true;
 }
 
-static void settle_status(struct import *im, const json_t *conditions)
+static void finalize_status(struct import *im, const json_t *conditions)
 {
 	bool allowed[1001] = {false};
 	char text[16];
@@ -303,12 +305,12 @@ static void settle_status(struct import *im, const json_t *conditions)
 					      : json_sprintf("%d-%d", first, last));
 	}
 	if (!import_get(im, "expect.status"))
-		import_refuse(im, "conditions: [STATUS]",
+		import_skip(im, "conditions: [STATUS]",
 			"the monitor is skipped: no HTTP status fulfils the conditions");
 }
 
 /* A response without records is NOERROR in Gatus, and NODATA here. */
-static void settle_rcode(struct import *im, const json_t *conditions)
+static void finalize_rcode(struct import *im, const json_t *conditions)
 {
 	static const char *const codes[] = {
 		"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"};
@@ -321,28 +323,28 @@ static void settle_rcode(struct import *im, const json_t *conditions)
 	if (all_hold(conditions, "[DNS_RCODE]", "NOERROR"))
 		import_append(im, "expect.rcode", json_string("NODATA"));
 	if (!import_get(im, "expect.rcode"))
-		import_refuse(im, "conditions: [DNS_RCODE]",
+		import_skip(im, "conditions: [DNS_RCODE]",
 			"the monitor is skipped: no response code fulfils the conditions");
 }
 
 /* ---- all conditions */
 
 /* Returns whether the condition fails in Gatus when the target does not respond. */
-static bool take_condition(struct import *im, const char *field, const char *text)
+static bool convert_condition(struct import *im, const char *field, const char *text)
 {
 	struct gatus_condition c;
 
 	if (text && is_compound(text)) {
 		char *rest = gatus_replaced(text, "[STATUS]", "");
-		import_say(im, strchr(rest, '[') ? IMPORT_IMPOSSIBLE : IMPORT_APPROXIMATED, field,
-			NULL,
+		import_report_field(im, strchr(rest, '[') ? IMPORT_IMPOSSIBLE : IMPORT_APPROXIMATED,
+			field, NULL,
 			"Gatus has no && and ||, so there this condition always holds or always fails. Here its parts about "
 			"[STATUS] are evaluated as written, and others are skipped");
 		free(rest);
 		return true;
 	}
 	if (!parse(text, &c)) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: VALUE == VALUE");
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: VALUE == VALUE");
 		return true;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(subjects); i++) {
@@ -352,14 +354,14 @@ static bool take_condition(struct import *im, const char *field, const char *tex
 		size_t before = im->n_lines;
 		const char *why = is_placeholder(c.right) || strstr(c.right, "{{")
 					  ? "accepted: a literal value in the condition"
-					  : subjects[i].take(im, &c);
+					  : subjects[i].convert(im, &c);
 		if (why || im->n_lines == before)
-			import_say(im, why ? IMPORT_IMPOSSIBLE : IMPORT_MAPPED, name, NULL, "%s",
-				why ? why : subjects[i].words);
+			import_report_field(im, why ? IMPORT_IMPOSSIBLE : IMPORT_MAPPED, name, NULL,
+				"%s", why ? why : subjects[i].words);
 		free(name);
 		return subjects[i].unreachable && !holds(&c, subjects[i].unreachable);
 	}
-	import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "the left side is not known");
+	import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL, "the left side is not known");
 	return true;
 }
 
@@ -370,14 +372,15 @@ void gatus_conditions(struct import *im, const char *field, const json_t *condit
 	size_t i;
 
 	json_array_foreach (conditions, i, text)
-		needs_response |= take_condition(im, field, json_string_value(text));
+		needs_response |= convert_condition(im, field, json_string_value(text));
 	if (json_array_size(conditions) == 0)
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a list of conditions");
+		import_report_field(
+			im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a list of conditions");
 	else if (!needs_response && !import_get(im, "expect.port"))
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL,
 			"in Gatus all of them also hold when the connection fails; here that is an outage");
 	if (import_get(im, "http"))
-		settle_status(im, conditions);
+		finalize_status(im, conditions);
 	if (import_get(im, "dns"))
-		settle_rcode(im, conditions);
+		finalize_rcode(im, conditions);
 }

@@ -30,9 +30,9 @@ void gatus_suite(struct import *im, const json_t *suite, const json_t *alerting)
 void gatus_store(struct import *im, const char *field, const json_t *value);
 
 /* ---- gatus_body.c: conditions on [BODY]. Each returns NULL, or why there is no such expectation. */
-const char *gatus_about_body(struct import *im, const struct gatus_condition *c);
-const char *gatus_about_presence(struct import *im, const struct gatus_condition *c);
-const char *gatus_about_length(struct import *im, const struct gatus_condition *c);
+const char *gatus_convert_body(struct import *im, const struct gatus_condition *c);
+const char *gatus_convert_presence(struct import *im, const struct gatus_condition *c);
+const char *gatus_convert_length(struct import *im, const struct gatus_condition *c);
 
 /* ---- gatus_condition.c */
 bool gatus_is(const struct gatus_condition *c, const char *operator);

@@ -60,7 +60,7 @@ void gatus_store(struct import *im, const char *field, const json_t *value)
 	json_t *place;
 
 	if (!im->steps || import_is_empty(value)) {
-		import_needless(im, field, value);
+		import_ignored(im, field, value);
 		return;
 	}
 	json_object_foreach ((json_t *)(uintptr_t)value, name, place) {
@@ -73,7 +73,7 @@ void gatus_store(struct import *im, const char *field, const json_t *value)
 			import_append(im, "save",
 				json_pack("{s:s, s:s}", "name", saved, *pointer ? "json" : "regex",
 					*pointer ? pointer : "(?s)\\S(?:.*\\S)?"));
-		import_say(im, pointer ? IMPORT_MAPPED : IMPORT_IMPOSSIBLE, field,
+		import_report_field(im, pointer ? IMPORT_MAPPED : IMPORT_IMPOSSIBLE, field,
 			pointer ? "save" : NULL, "%s",
 			pointer ? "" : "accepted: [BODY], or a value in it");
 		free(pointer);
@@ -96,7 +96,7 @@ static void report_clients(struct import *im, const json_t *endpoints)
 			same &= value_at(endpoint, shared[k]) == first ||
 				json_equal(value_at(endpoint, shared[k]), first);
 		if (!same)
-			import_say(im, IMPORT_APPROXIMATED, shared[k], NULL,
+			import_report_field(im, IMPORT_APPROXIMATED, shared[k], NULL,
 				"the endpoints of the suite differ in this; one setting applies to all steps");
 	}
 }
@@ -112,8 +112,8 @@ static void convert_step(struct import *im, const json_t *written, const json_t 
 	for (size_t i = 0; i < ARRAY_LEN(unused); i++)
 		json_object_del(endpoint, unused[i]);
 	if (json_object_get(written, "maintenance-windows"))
-		import_say(im, IMPORT_IMPOSSIBLE, "suites.endpoints.maintenance-windows", NULL,
-			"a step has no maintenance of its own");
+		import_report_field(im, IMPORT_IMPOSSIBLE, "suites.endpoints.maintenance-windows",
+			NULL, "a step has no maintenance of its own");
 	im->source = endpoint;
 	gatus_endpoint_fields(im);
 	import_end_step(im, value_text(written, "name", ""));
@@ -126,8 +126,8 @@ static const struct import_field suite_fields[] = {
 	{.name = "enabled", .to = "enabled", .as = AS_FLAG},
 	{.name = "interval", .to = "interval"},
 	{.name = "timeout", .to = "timeout"},
-	IMPORT_BESIDE("context"),
-	IMPORT_BESIDE("endpoints"),
+	IMPORT_ELSEWHERE("context"),
+	IMPORT_ELSEWHERE("endpoints"),
 	{0},
 };
 
@@ -149,7 +149,7 @@ void gatus_suite(struct import *im, const json_t *suite, const json_t *alerting)
 	import_set(im, "timeout", json_string("5m"));
 	import_fields(im, suite, "suites.", suite_fields);
 	report_clients(im, endpoints);
-	import_say(im, IMPORT_APPROXIMATED, "suites.endpoints", NULL,
+	import_report_field(im, IMPORT_APPROXIMATED, "suites.endpoints", NULL,
 		"the steps of a journey share their cookies; the endpoints of a suite do not");
 	gatus_alerts(im, "alerts", alerts, alerting);
 	import_no_certificate_days(im, "[CERTIFICATE_EXPIRATION]");

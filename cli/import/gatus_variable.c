@@ -77,7 +77,7 @@ char *gatus_replaced(const char *text, const char *place, const char *value)
 {
 	char *out = mem_strdup("");
 
-	/* A text beyond the limit is refused later anyway, so it need not grow further. */
+	/* A text beyond the limit is rejected later anyway, so it need not grow further. */
 	for (const char *at; (at = strstr(text, place)) && strlen(out) < REPLACED_MAX_BYTES;
 		text = at + strlen(place))
 		mem_append(&out, "%.*s%s", (int)(at - text), text, value);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * What the importers of all formats share. An importer walks through the objects of its input. For
- * each monitor it calls import_begin(), says for every field what becomes of it, and calls
- * import_end(), which lets the schema of monitors judge the result. So no importer can write what
- * `quorate apply` refuses, and no field is left out without a line in the report.
+ * Shared by the importers of all formats. An importer walks through the objects of its input.
+ * For each monitor it calls import_begin(), reports the outcome of every field, and calls
+ * import_end(), which validates the result against the monitor schema. So no importer can write
+ * what `quorate apply` rejects, and no field is left out without a line in the report.
  */
 #ifndef QUORATE_CLI_IMPORT_INTERNAL_H
 #define QUORATE_CLI_IMPORT_INTERNAL_H
@@ -30,7 +30,7 @@ enum import_fate {
 struct import_document {
 	char *name; /* of the file */
 	json_t *root;
-	const char *kind; /* what import_format.recognize said */
+	const char *kind; /* the result of import_format.recognize */
 };
 
 /* How a system follows redirects. Those that are known follow one from https to http, and send their headers to every
@@ -54,7 +54,7 @@ struct import_client {
 struct import_format {
 	const char *name;  /* on the command line */
 	const char *title; /* for people: "Mackerel" */
-	const char *reads; /* its files, in words */
+	const char *reads; /* describes its input files */
 	/* The kind of file that ROOT is, a text in static memory; NULL: none of this format. */
 	const char *(*recognize)(const json_t *root);
 	/* Converts the documents. Returns NULL, or a sentence that says what is missing. */
@@ -77,7 +77,7 @@ struct buf;
 /* Reads PATH ("-": standard input) into BYTES, which the caller clears in any case, and sets NAME for
  * messages. Returns 0, or -1 after printing the error to ERR. */
 int import_read_bytes(const char *path, const char **name, struct buf *bytes, FILE *err);
-/* Returns the content of a file, a new reference, or NULL after saying to ERR what is wrong. */
+/* Returns the content of a file, a new reference, or NULL after printing an error to ERR. */
 json_t *import_load(const char *path, FILE *err);
 /* The same of SIZE bytes in memory. */
 json_t *import_parse(const char *name, const char *bytes, size_t size, FILE *err);
@@ -96,8 +96,7 @@ struct import_window {
 	int64_t start_s;             /* Unix time of the first window */
 	int64_t minutes;
 	const char *every; /* as --every takes it; NULL: once */
-	/* Of systems that know no first window: "23:00", and how long it is, "1h". NULL: start_s and
-	 * minutes say it. */
+	/* Of systems that know no first window: "23:00", and how long it is, "1h". NULL: start_s and minutes apply. */
 	const char *at, *length;
 	const char *zone; /* NULL: that of the other system */
 	int64_t until_s;  /* no window begins then or later; 0: never */
@@ -112,7 +111,7 @@ char *import_weekdays(const json_t *days);
 /* TEXT as one word of a shell. The caller frees it. */
 char *import_shell_word(const char *text);
 
-/* ---- report.c: what became of the fields, grouped by equal sentences */
+/* ---- report.c: the outcome of each field, grouped by equal messages */
 struct import_report;
 struct import_report *import_report_new(void);
 void import_report_free(struct import_report *r);
@@ -141,7 +140,7 @@ struct import {
 	struct import_document *document;
 	size_t n_documents;
 
-	json_t *defaults; /* options of every monitor that does not say otherwise: no objects */
+	json_t *defaults; /* the defaults of all monitors; no value is an object */
 	json_t *monitors;
 	size_t *part; /* the end of each file in `monitors` */
 	size_t n_parts;
@@ -169,46 +168,46 @@ struct import {
 	struct import_line *line;
 	size_t n_lines, lines_room;
 	char *refused; /* why there will be no monitor; NULL: there will be one */
-	char *refused_field;
+	char *skip_field;
 };
 
 /* ---- builder.c */
 /* Begins a monitor, or another object that the report names: ITEM is its name for people. */
 void import_begin(struct import *im, const json_t *source, const char *item);
-/* Sets the option PATH ("expect.follow"). VALUE is taken. */
+/* Sets the option PATH ("expect.follow"). Takes ownership of VALUE. */
 void import_set(struct import *im, const char *path, json_t *value);
 /* The option PATH as it is so far, borrowed, or NULL. */
 json_t *import_get(const struct import *im, const char *path);
-/* Adds VALUE, which is taken, to the list in the option PATH. */
+/* Appends VALUE to the list in the option PATH. Takes ownership of VALUE. */
 void import_append(struct import *im, const char *path, json_t *value);
 /* Removes the option PATH. Returns its value, a new reference, or NULL if it was not set. */
-json_t *import_take(struct import *im, const char *path);
+json_t *import_remove(struct import *im, const char *path);
 /* Removes the option PATH. Reports the fields that led to it, or else FIELD, as approximated for the
  * reason WHY. */
 void import_withdraw(struct import *im, const char *field, const char *path, const char *why);
-/* Adds MONITOR, which is taken, after the current one: for a condition that is a check type of its own
- * here. Equal monitors are written once. */
+/* Adds MONITOR after the current one, for a condition that is a separate check type here. Equal
+ * monitors are written once. Takes ownership of MONITOR. */
 void import_companion(struct import *im, json_t *monitor);
-/* Says what became of FIELD. TO: the option, or NULL. The words never have a value that may be a
- * credential. */
-void import_say(struct import *im, enum import_fate fate, const char *field, const char *to,
-	const char *format, ...) PRINTF_LIKE(5, 6);
-/* Sets an option, and says that it means the same. */
+/* Adds the outcome of FIELD to the report. TO: the option, or NULL. The message must never
+ * contain a value that may be a credential. */
+void import_report_field(struct import *im, enum import_fate fate, const char *field,
+	const char *to, const char *format, ...) PRINTF_LIKE(5, 6);
+/* Sets an option, and reports FIELD as mapped to it. */
 void import_map(struct import *im, const char *field, const char *path, json_t *value);
-/* No monitor comes of this object: FIELD is the reason, WHY says it. */
-void import_refuse(struct import *im, const char *field, const char *why);
-/* Adds the monitor without the options that the schema refuses, or reports why there is none. */
+/* Skips the current object, so that it yields no monitor. FIELD is the cause, and WHY the message. */
+void import_skip(struct import *im, const char *field, const char *why);
+/* Adds the monitor without the options that the schema rejects, or reports why there is none. */
 void import_end(struct import *im);
-/* TEXT, or with a number behind it ("shop-2") if USED has it already; USED has the result then. The
- * caller frees it. */
+/* Returns TEXT, with a number appended ("shop-2") if USED already has it, and adds the result to
+ * USED. The caller frees it. */
 char *import_unique(json_t *used, const char *text, size_t max_bytes);
 /* TEXT as one line of at most MAX_BYTES. The caller frees it. */
 char *import_line(const char *text, size_t max_bytes);
-/* Adds OBJECT, which is taken, to LIST ("channels") of the file. */
+/* Adds OBJECT to LIST ("channels") of the file. Takes ownership of OBJECT. */
 void import_add_object(struct import *im, const char *list, json_t *object);
-/* Ends an object that is no monitor. */
+/* Ends an object that is not a monitor. */
 void import_end_other(struct import *im);
-/* Adds a command to run after `quorate apply`. LINE is taken. */
+/* Adds a command to run after `quorate apply`. Takes ownership of LINE. */
 void import_command(struct import *im, char *line);
 
 /* ---- fields.c: tables of fields */
@@ -225,32 +224,32 @@ enum import_as {
 
 struct import_field {
 	const char *name;
-	/* Says what becomes of the value, at least once. NULL: one of the following does. */
-	void (*take)(struct import *im, const char *field, const json_t *value);
+	/* Converts the value, and adds at least one line to the report. NULL: the following members describe the conversion. */
+	void (*convert)(struct import *im, const char *field, const json_t *value);
 	const char *to; /* the option that means the same */
 	enum import_as as;
 	size_t max_bytes;                 /* of a text; 0: as the schema has it */
-	const char *why;                  /* there is no such option */
+	const char *why;                  /* why there is no such option */
 	const struct import_field *inner; /* the fields of the value, which is an object */
 	const char *note;                 /* for the report, with `fate`, whatever the value is */
 	enum import_fate fate;
 };
 
-/* Says what becomes of each member of OBJECT. TABLE ends with name NULL. PREFIX ("client.") stands
- * before the names in the report. */
+/* Converts and reports each member of OBJECT. TABLE ends with name NULL. PREFIX ("client.")
+ * precedes the names in the report. */
 void import_fields(struct import *im, const json_t *object, const char *prefix,
 	const struct import_field *table);
 /* The same for the VALUE of FIELD, which may be empty. */
 void import_inner(struct import *im, const char *field, const json_t *value,
 	const struct import_field *table);
 /* For fields that only the other system itself needs: its ids, colours and pages. */
-void import_needless(struct import *im, const char *field, const json_t *value);
-/* For fields that are read when another one is. */
-void import_beside(struct import *im, const char *field, const json_t *value);
+void import_ignored(struct import *im, const char *field, const json_t *value);
+/* For fields that are converted together with another one. */
+void import_handled_elsewhere(struct import *im, const char *field, const json_t *value);
 /* Rows of a table for such fields. */
 // clang-format off
-#define IMPORT_BESIDE(field) {.name = (field), .take = import_beside}
-#define IMPORT_NEEDLESS(field) {.name = (field), .take = import_needless}
+#define IMPORT_ELSEWHERE(field) {.name = (field), .convert = import_handled_elsewhere}
+#define IMPORT_IGNORED(field) {.name = (field), .convert = import_ignored}
 // clang-format on
 /* VALUE as a duration, a new reference: UNIT_MS is what 1 means. NULL: it is no positive number. */
 json_t *import_duration(const json_t *value, double unit_ms);
@@ -261,7 +260,7 @@ double import_number(const json_t *value);
 int import_flag(const json_t *value);
 /* Removes the quotes from the number in the member NAME of OBJECT, if it has one. */
 void import_unquote(json_t *object, const char *name);
-/* Whether VALUE says nothing: null, "", [] or {}. */
+/* Whether VALUE is null, "", [] or {}. */
 bool import_is_empty(const json_t *value);
 
 /* ---- secrets.c */
@@ -275,12 +274,12 @@ json_t *import_secret_in_files(
 /* Whether a header, or a parameter IN_URL, is a credential, by its name or its value. A header that is
  * wrongly taken for one does no harm; a parameter would pause its monitor. */
 bool import_is_credential(const char *name, const char *value, bool in_url);
-/* Whether TEXT has a word that stands before credentials ("password"), and whether it looks like one by
- * itself. */
+/* Whether TEXT has a word that usually precedes credentials ("password"); and whether VALUE
+ * itself looks like a credential. */
 bool import_names_secret(const char *text);
 bool import_is_secret(const char *value);
 
-/* ---- request.c: parts of HTTP requests, with their credentials taken out */
+/* ---- request.c: parts of HTTP requests, with their credentials extracted */
 /* A copy of TEXT, which is for people, without the credentials in URLs that it has. The caller frees
  * it. */
 char *import_without_keys(const char *text);
@@ -313,18 +312,18 @@ void import_login(struct import *im, const char *field, const char *user, const 
 /* ---- redirects.c */
 /* Completes expect.follow of the current monitor or step, once all its fields are converted. An importer
  * that sets expect.allow_downgrade itself keeps its value. */
-void import_settle_redirects(struct import *im);
+void import_finalize_redirects(struct import *im);
 /* Adds HOST to request.credential_hosts, unless it is there. */
 void import_credential_host(struct import *im, const char *host);
 /* Lets the credentials of the finished monitor follow a redirect between a domain and its www, if they did in the
  * other system. No other destination of a redirect can be known in advance. */
-void import_settle_credential_hosts(struct import *im);
+void import_finalize_credential_hosts(struct import *im);
 
 /* ---- client.c */
 /* Makes the finished monitor send what the client of the other system sent by itself, or reports the difference. */
-void import_settle_client(struct import *im);
+void import_finalize_client(struct import *im);
 
-/* ---- access.c: how a request gets to its target, and is let in */
+/* ---- access.c: proxies and authentication */
 /* OAuth 2 with client credentials. SCOPE may be "". Returns whether request.auth was set. */
 bool import_oauth(struct import *im, const char *field, const char *token_url, const char *client,
 	const char *secret, const char *scope);
@@ -348,10 +347,10 @@ void import_json_text(struct import *im, const char *pointer, const char *text, 
 void import_json_bound(struct import *im, const char *pointer, const char *operator, double bound);
 /* The host of a URL or of "host:port". The caller frees it. */
 char *import_host(const char *target);
-/* Adds a monitor of the registration of the domain that TARGET (a URL or host) is in. DAYS is taken;
+/* Adds a monitor of the registration of the domain that TARGET (a URL or host) is in. Takes ownership of DAYS;
  * NULL: the default thresholds. Returns false if TARGET has no domain. */
 bool import_registration(struct import *im, const char *target, json_t *days);
-/* Makes the monitor a heartbeat that expects a report every PERIOD, which is taken. */
+/* Makes the monitor a heartbeat that expects a report every PERIOD. Takes ownership of PERIOD. */
 void import_heartbeat(struct import *im, const char *field, json_t *period);
 
 /* ---- journey.c: each step is converted like an http monitor, and then moved into `steps` */

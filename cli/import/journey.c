@@ -65,7 +65,7 @@ void import_step_field(struct import *im, const char *field, const char *name, c
 	if (json_object_get(import_get(im, "form"), name) ||
 		json_object_set_new(
 			import_get(im, "form"), name, text_or_secret(im, name, value)) == -1)
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"a field is skipped; accepted: each name once, and text in UTF-8");
 }
 
@@ -98,7 +98,7 @@ void import_step_body(struct import *im, const char *field, const char *body)
 	else if (strchr(body, '=') && !strpbrk(body, " \n<\""))
 		add_fields(im, field, body);
 	else
-		import_refuse(im, field,
+		import_skip(im, field,
 			"the monitor is skipped: a body with saved values and a credential must be JSON or a form");
 	json_decref(json);
 }
@@ -148,14 +148,14 @@ void import_end_step(struct import *im, const char *name)
 	char *unique = step_name(im, name);
 	json_t *step = json_pack("{s:s}", "name", unique), *expect = json_object(), *value;
 
-	import_settle_redirects(im);
-	json_decref(import_take(im, "request.cookies")); /* the steps always share them */
-	if ((value = import_take(im, "expect.response_time.counts_as")))
-		import_say(im, IMPORT_APPROXIMATED, "response time of a step", NULL,
+	import_finalize_redirects(im);
+	json_decref(import_remove(im, "request.cookies")); /* the steps always share them */
+	if ((value = import_remove(im, "expect.response_time.counts_as")))
+		import_report_field(im, IMPORT_APPROXIMATED, "response time of a step", NULL,
 			"a slow step opens a critical alert, but does not count as downtime");
 	json_decref(value);
 	for (size_t i = 0; i < ARRAY_LEN(moved); i++) {
-		if ((value = import_take(im, moved[i].from)))
+		if ((value = import_remove(im, moved[i].from)))
 			json_object_set_new(moved[i].expected ? expect : step, moved[i].to, value);
 		move_lines(im, moved[i].from);
 	}
@@ -163,7 +163,7 @@ void import_end_step(struct import *im, const char *name)
 	if (!json_object_get(expect, "follow")) /* a step follows redirects by default */
 		json_object_set_new(expect, "follow", json_integer(0));
 	if (!json_object_get(step, "url"))
-		import_refuse(
+		import_skip(
 			im, "url", "the monitor is skipped: each step needs an http or https URL");
 	json_object_set_new(step, "expect", expect);
 	if (json_array_size(im->steps) <=

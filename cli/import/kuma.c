@@ -80,29 +80,29 @@ static void set_seconds(struct import *im, const char *path, double seconds)
 
 /* ---- fields of all types */
 
-static void take_id(struct import *im, const char *field, const json_t *value)
+static void convert_id(struct import *im, const char *field, const json_t *value)
 {
 	import_map(im, field, "external_id",
 		json_sprintf("uptime-kuma-%lld", (long long)json_integer_value(value)));
 }
 
-static void take_active(struct import *im, const char *field, const json_t *value)
+static void convert_active(struct import *im, const char *field, const json_t *value)
 {
 	if (json_is_false(value))
 		import_map(im, field, "enabled", json_false());
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "it is checked");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "it is checked");
 }
 
 /* The name of the group that a monitor is in. A paused group pauses all monitors below it. */
-static void take_parent(struct import *im, const char *field, const json_t *value)
+static void convert_parent(struct import *im, const char *field, const json_t *value)
 {
 	const json_t *group = kuma_find(im, "groups", value);
 
 	if (group)
 		import_map(im, field, "service", json_string(value_text(group, "name", "?")));
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "in no group");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "in no group");
 	for (int depth = 0; group && depth < KUMA_GROUP_DEPTH_MAX; depth++) {
 		if (json_is_false(json_object_get(group, "active"))) {
 			import_map(im, field, "enabled", json_false());
@@ -113,7 +113,7 @@ static void take_parent(struct import *im, const char *field, const json_t *valu
 }
 
 /* Without a timeout, Uptime Kuma waits for most of the interval. */
-static void take_timeout(struct import *im, const char *field, const json_t *value)
+static void convert_timeout(struct import *im, const char *field, const json_t *value)
 {
 	json_t *timeout = import_duration(value, 1000);
 
@@ -122,41 +122,41 @@ static void take_timeout(struct import *im, const char *field, const json_t *val
 	if (timeout)
 		import_map(im, field, "timeout", timeout);
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "0: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "0: not set");
 }
 
 /* A monitor is pending until it has failed once more than this. */
-static void take_retries(struct import *im, const char *field, const json_t *value)
+static void convert_retries(struct import *im, const char *field, const json_t *value)
 {
 	double retries = json_number_value(value), apart = kuma_number(im, "retryInterval");
 
 	apart = apart > 0 ? apart : kuma_number(im, "interval");
 	if (!(retries > 0) || !(apart > 0) || retries * apart > 7 * 86400) {
-		import_say(im, IMPORT_MAPPED, field, NULL,
+		import_report_field(im, IMPORT_MAPPED, field, NULL,
 			"0: an alert opens when the quorum has confirmed the outage, within "
 			"seconds");
 		return;
 	}
 	set_seconds(im, "alert.after", retries * apart);
-	import_say(im, IMPORT_APPROXIMATED, field, "alert.after",
+	import_report_field(im, IMPORT_APPROXIMATED, field, "alert.after",
 		"%.0f retries, %.0f s apart: the quorum confirms an outage within seconds, and the "
 		"alert opens when it has lasted as long as the retries",
 		retries, apart);
 }
 
-static void take_resend(struct import *im, const char *field, const json_t *value)
+static void convert_resend(struct import *im, const char *field, const json_t *value)
 {
 	double beats = json_number_value(value);
 
 	if (!(beats > 0) || beats * kuma_number(im, "interval") > 30 * 86400) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "0: no reminders");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "0: no reminders");
 		return;
 	}
 	set_seconds(im, "alert.remind", beats * kuma_number(im, "interval"));
-	import_say(im, IMPORT_MAPPED, field, "alert.remind", "%s", "");
+	import_report_field(im, IMPORT_MAPPED, field, "alert.remind", "%s", "");
 }
 
-static void take_tags(struct import *im, const char *field, const json_t *value)
+static void convert_tags(struct import *im, const char *field, const json_t *value)
 {
 	json_t *labels = json_object(), *tag;
 	size_t i;
@@ -173,17 +173,17 @@ static void take_tags(struct import *im, const char *field, const json_t *value)
 		return;
 	}
 	json_decref(labels);
-	import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+	import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 }
 
-static void take_notifications(struct import *im, const char *field, const json_t *value)
+static void convert_notifications(struct import *im, const char *field, const json_t *value)
 {
 	if (im->options.all) /* kuma_routes.c reports on them */
-		import_beside(im, field, value);
+		import_handled_elsewhere(im, field, value);
 	else if (import_is_empty(value))
-		import_say(im, IMPORT_APPROXIMATED, field, NULL, IMPORT_NOBODY_NOTIFIED);
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL, IMPORT_NOBODY_NOTIFIED);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, IMPORT_CHANNELS);
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL, IMPORT_CHANNELS);
 }
 
 /* The first and the last day on which the setting NAME notifies, as thresholds; NULL: not set. */
@@ -209,16 +209,16 @@ void kuma_expiry(struct import *im, const char *field, const json_t *value)
 	json_t *days;
 
 	if (!import_may_use_tls(im))
-		import_say(im, IMPORT_MAPPED, field, NULL, "there is no certificate");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "there is no certificate");
 	else if (!json_is_true(value) || kuma_is_set(im, "ignoreTls"))
 		import_no_certificate_days(im, field);
 	else if ((days = days_of(im, "tlsExpiryNotifyDays")))
 		import_map(im, field, "expect.certificate_days", days);
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "the default thresholds apply");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "the default thresholds apply");
 }
 
-static void take_domain(struct import *im, const char *field, const json_t *value)
+static void convert_domain(struct import *im, const char *field, const json_t *value)
 {
 	const char *target = value_text(im->source,
 		import_get(im, "http") || import_get(im, "websocket") ? "url"
@@ -230,61 +230,64 @@ static void take_domain(struct import *im, const char *field, const json_t *valu
 	if (!days)
 		days = json_pack("{s:i, s:i}", "warning", 21, "critical", 7);
 	if (json_is_true(value) && import_registration(im, target, json_incref(days)))
-		import_say(im, IMPORT_MAPPED, field, NULL, "a registration monitor of its own");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "a registration monitor of its own");
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "not set, or there is no domain");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "not set, or there is no domain");
 	json_decref(days);
 }
 
-static void take_upside_down(struct import *im, const char *field, const json_t *value)
+static void convert_upside_down(struct import *im, const char *field, const json_t *value)
 {
 	if (!json_is_true(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "false: as usual");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "false: as usual");
 	else if (strcmp(value_text(im->source, "type", ""), "port") == 0)
 		import_map(im, field, "expect.port", json_string("closed"));
 	else
-		import_refuse(im, field,
+		import_skip(im, field,
 			"the monitor is skipped: only a TCP port can be expected to be down (expect.port: closed)");
 }
 
 /* ---- push */
 
-static void take_period(struct import *im, const char *field, const json_t *value)
+static void convert_period(struct import *im, const char *field, const json_t *value)
 {
 	import_heartbeat(im, field, import_duration(value, 1000));
 }
 
 /* The retries of a push monitor are the time by which a report may be late. */
-static void take_grace(struct import *im, const char *field, const json_t *value)
+static void convert_grace(struct import *im, const char *field, const json_t *value)
 {
 	double apart = kuma_number(im, "retryInterval"),
 	       seconds =
 		       json_number_value(value) * (apart > 0 ? apart : kuma_number(im, "interval"));
 
 	if (!(seconds > 0) || seconds > 1e9) {
-		import_say(
+		import_report_field(
 			im, IMPORT_MAPPED, field, NULL, "0: the default of expect.grace applies");
 		return;
 	}
 	set_seconds(im, "expect.grace", seconds);
-	import_say(im, IMPORT_APPROXIMATED, field, "expect.grace",
+	import_report_field(im, IMPORT_APPROXIMATED, field, "expect.grace",
 		"a report may be late by the time of the retries; a reported failure counts immediately");
 }
 
 /* ---- a real browser */
 
-static void take_page(struct import *im, const char *field, const json_t *value)
+static void convert_page(struct import *im, const char *field, const json_t *value)
 {
 	import_map(im, field, "browser", json_string(value_text(value, "", "")));
 	import_set(im, "request.hosts", json_pack("[s]", "*")); /* as in Uptime Kuma */
 }
 
-static void take_page_interval(struct import *im, const char *field, const json_t *value)
+static void convert_page_interval(struct import *im, const char *field, const json_t *value)
 {
 	double seconds = json_number_value(value);
 
 	set_seconds(im, "interval", fmin(fmax(seconds, 60), 86400));
-	import_say(im, seconds < 60 || seconds > 86400 ? IMPORT_APPROXIMATED : IMPORT_MAPPED, field,
+	import_report_field(im,
+		seconds < 60 || seconds > 86400 ? IMPORT_APPROXIMATED : IMPORT_MAPPED, field,
 		"interval",
 		"from 1m to 1d in a browser; the probes need the package quorate-browser");
 }
@@ -292,36 +295,36 @@ static void take_page_interval(struct import *im, const char *field, const json_
 /* ---- the tables */
 
 static const struct import_field browser_fields[] = {
-	{.name = "url", .take = take_page},
-	{.name = "interval", .take = take_page_interval},
+	{.name = "url", .convert = convert_page},
+	{.name = "interval", .convert = convert_page_interval},
 	{0},
 };
 
 static const struct import_field push_fields[] = {
-	{.name = "interval", .take = take_period},
-	{.name = "maxretries", .take = take_grace},
-	IMPORT_NEEDLESS("timeout"),
-	IMPORT_NEEDLESS("domainExpiryNotification"),
+	{.name = "interval", .convert = convert_period},
+	{.name = "maxretries", .convert = convert_grace},
+	IMPORT_IGNORED("timeout"),
+	IMPORT_IGNORED("domainExpiryNotification"),
 	{0},
 };
 
 /* The table of a type may have a row of its own for one of these. */
 static const struct import_field common_fields[] = {
-	{.name = "id", .take = take_id},
+	{.name = "id", .convert = convert_id},
 	{.name = "name", .to = "name"},
 	{.name = "description", .to = "memo", .max_bytes = MEMO_MAX_BYTES},
-	IMPORT_BESIDE("type"),
-	{.name = "active", .take = take_active},
-	{.name = "parent", .take = take_parent},
+	IMPORT_ELSEWHERE("type"),
+	{.name = "active", .convert = convert_active},
+	{.name = "parent", .convert = convert_parent},
 	{.name = "interval", .to = "interval", .as = AS_SECONDS},
-	{.name = "timeout", .take = take_timeout},
-	{.name = "maxretries", .take = take_retries},
-	IMPORT_BESIDE("retryInterval"),
-	{.name = "resendInterval", .take = take_resend},
-	{.name = "tags", .take = take_tags},
-	{.name = "notificationIDList", .take = take_notifications},
-	{.name = "domainExpiryNotification", .take = take_domain},
-	{.name = "upsideDown", .take = take_upside_down},
+	{.name = "timeout", .convert = convert_timeout},
+	{.name = "maxretries", .convert = convert_retries},
+	IMPORT_ELSEWHERE("retryInterval"),
+	{.name = "resendInterval", .convert = convert_resend},
+	{.name = "tags", .convert = convert_tags},
+	{.name = "notificationIDList", .convert = convert_notifications},
+	{.name = "domainExpiryNotification", .convert = convert_domain},
+	{.name = "upsideDown", .convert = convert_upside_down},
 	{0},
 };
 
@@ -345,7 +348,7 @@ static bool is_unset(const json_t *value)
 }
 
 /* Converts the fields that TABLE has, in its order, and removes them from REST. */
-static void take_table(struct import *im, json_t *rest, const struct import_field *table)
+static void convert_table(struct import *im, json_t *rest, const struct import_field *table)
 {
 	json_t *used = json_object(), *value;
 
@@ -358,7 +361,8 @@ static void take_table(struct import *im, json_t *rest, const struct import_fiel
 	json_decref(used);
 }
 
-static void take_fields(struct import *im, const json_t *source, const struct import_field *table)
+static void convert_fields(
+	struct import *im, const json_t *source, const struct import_field *table)
 {
 	json_t *rest = json_copy((json_t *)(uintptr_t)source), *value;
 	char *names = mem_strdup("");
@@ -369,20 +373,20 @@ static void take_fields(struct import *im, const json_t *source, const struct im
 		json_object_set_new(rest, "timeout", json_integer(0));
 	if (kuma_is_type(im, "json-query") && !json_object_get(rest, "jsonPath"))
 		json_object_set_new(rest, "jsonPath", json_null());
-	take_table(im, rest, table);
-	take_table(im, rest, common_fields);
+	convert_table(im, rest, table);
+	convert_table(im, rest, common_fields);
 	json_object_foreach (rest, name, value) {
 		if (is_unset(value))
 			continue;
 		if (!kuma_is_field(name)) {
-			import_say(im, IMPORT_IMPOSSIBLE, name, NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, name, NULL,
 				"unknown field; its value was not used");
 			continue;
 		}
 		mem_append(&names, "%s%s", *names ? ", " : "", name);
 	}
 	if (*names)
-		import_say(im, IMPORT_MAPPED, "other fields", NULL,
+		import_report_field(im, IMPORT_MAPPED, "other fields", NULL,
 			"used by monitors of other types, or by the pages of Uptime Kuma: %s",
 			names);
 	json_decref(rest);
@@ -421,17 +425,17 @@ static void convert_monitor(struct import *im, const json_t *source)
 
 	import_begin(im, source, value_text(source, "name", "?"));
 	if (strcmp(type, "group") == 0) {
-		import_say(im, IMPORT_MAPPED, "type: group", "service",
+		import_report_field(im, IMPORT_MAPPED, "type: group", "service",
 			"the monitors in it have its name");
 		if (!import_is_empty(json_object_get(source, "notificationIDList")))
-			import_say(im, IMPORT_APPROXIMATED, "type: group", NULL,
+			import_report_field(im, IMPORT_APPROXIMATED, "type: group", NULL,
 				"a group has no alert of its own; each monitor in it has");
 		import_end_other(im);
 		return;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(types); i++)
 		if (strcmp(type, types[i].type) == 0) {
-			take_fields(im, source, types[i].fields);
+			convert_fields(im, source, types[i].fields);
 			if (im->options.all)
 				end_and_note(im);
 			else
@@ -439,7 +443,7 @@ static void convert_monitor(struct import *im, const json_t *source)
 			return;
 		}
 	char *field = mem_printf("type: %s", type);
-	import_refuse(im, field,
+	import_skip(im, field,
 		"accepted: http, keyword, json-query, websocket-upgrade, ping, port, smtp, ntp, dns, "
 		"grpc-keyword, real-browser, push, postgres, mysql, sqlserver, mongodb, redis and group. A "
 		"server can be checked by its port: quorate monitor add NAME --tcp HOST:PORT");
@@ -450,12 +454,12 @@ static void convert_monitor(struct import *im, const json_t *source)
 /* ---- the whole file */
 
 static const struct import_field root_fields[] = {
-	{.name = "version", .take = import_needless},
-	IMPORT_BESIDE("monitorList"),
+	{.name = "version", .convert = import_ignored},
+	IMPORT_ELSEWHERE("monitorList"),
 	{.name = "notificationList", .why = IMPORT_CHANNELS},
-	IMPORT_BESIDE("proxyList"),
-	IMPORT_BESIDE("tlsExpiryNotifyDays"),
-	IMPORT_BESIDE("domainExpiryNotifyDays"),
+	IMPORT_ELSEWHERE("proxyList"),
+	IMPORT_ELSEWHERE("tlsExpiryNotifyDays"),
+	IMPORT_ELSEWHERE("domainExpiryNotifyDays"),
 	{.name = "maintenance", .why = "windows are not imported; see 'quorate maintenance add'"},
 	{.name = "status_page",
 		.why = "status pages are not imported; a file can have status_pages"},

@@ -45,26 +45,26 @@ struct key {
 	int flags;
 };
 
-/* The settings of a notification. Each one that is read leaves `rest`. */
+/* The settings of a notification. Each one that is read is removed from `rest`. */
 struct settings {
 	struct import *im;
 	json_t *all, *rest;
 	json_t *channel;
-	const char *why; /* there can be no channel; NULL: there can */
+	const char *why; /* why there can be no channel; NULL: there can be one */
 };
 
-static const char *take(struct settings *s, const char *name)
+static const char *read_setting(struct settings *s, const char *name)
 {
 	json_object_del(s->rest, name);
 	return value_text(s->all, name, "");
 }
 
-static bool take_flag(struct settings *s, const char *name)
+static bool read_flag_setting(struct settings *s, const char *name)
 {
-	return strcmp(take(s, name), "true") == 0;
+	return strcmp(read_setting(s, name), "true") == 0;
 }
 
-/* Replaces the setting NAME by TEXT, which is taken. */
+/* Replaces the setting NAME by TEXT, and frees TEXT. */
 static void rewrite(struct settings *s, const char *name, char *text)
 {
 	json_object_set_new(s->all, name, json_string(text));
@@ -75,14 +75,15 @@ static void rewrite(struct settings *s, const char *name, char *text)
 
 static void prepare_discord(struct settings *s)
 {
-	const char *kind = take(s, "discordChannelType"), *url = take(s, "discordWebhookUrl");
+	const char *kind = read_setting(s, "discordChannelType"),
+		   *url = read_setting(s, "discordWebhookUrl");
 
 	if (strcmp(kind, "createNewForumPost") == 0)
 		s->why = "a channel cannot create forum posts; it can write to one post";
 	if (strcmp(kind, "postToThread") == 0)
 		rewrite(s, "discordWebhookUrl",
 			mem_printf("%s%cthread_id=%s", url, strchr(url, '?') ? '&' : '?',
-				take(s, "threadId")));
+				read_setting(s, "threadId")));
 }
 
 static void append_escaped(char **url, const char *text, char end)
@@ -95,8 +96,8 @@ static void append_escaped(char **url, const char *text, char end)
 /* The topic, and a login with a password, are parts of the URL. */
 static void prepare_ntfy(struct settings *s)
 {
-	const char *server = take(s, "ntfyserverurl"), *host = url_after_scheme(server),
-		   *method = take(s, "ntfyAuthenticationMethod");
+	const char *server = read_setting(s, "ntfyserverurl"), *host = url_after_scheme(server),
+		   *method = read_setting(s, "ntfyAuthenticationMethod");
 
 	if (strcmp(method, "accessToken") != 0)
 		json_object_del(s->all, "ntfyaccesstoken");
@@ -104,11 +105,11 @@ static void prepare_ntfy(struct settings *s)
 		return;
 	char *url = mem_strndup(server, (size_t)(host - server));
 	if (strcmp(method, "usernamePassword") == 0) {
-		append_escaped(&url, take(s, "ntfyusername"), ':');
-		append_escaped(&url, take(s, "ntfypassword"), '@');
+		append_escaped(&url, read_setting(s, "ntfyusername"), ':');
+		append_escaped(&url, read_setting(s, "ntfypassword"), '@');
 	}
 	mem_append(&url, "%s%s%s", host, server[strlen(server) - 1] == '/' ? "" : "/",
-		take(s, "ntfytopic"));
+		read_setting(s, "ntfytopic"));
 	rewrite(s, "ntfyserverurl", url);
 }
 
@@ -120,8 +121,9 @@ static void prepare_pushover(struct settings *s)
 	json_t *body = json_object();
 
 	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
-		if (*take(s, fields[i][0]))
-			json_object_set_new(body, fields[i][1], json_string(take(s, fields[i][0])));
+		if (*read_setting(s, fields[i][0]))
+			json_object_set_new(
+				body, fields[i][1], json_string(read_setting(s, fields[i][0])));
 	/* Only an emergency repeats until it is confirmed. Other priorities follow the alert. */
 	if (strcmp(value_text(s->all, "pushoverpriority", ""), "2") == 0) {
 		json_object_del(s->rest, "pushoverpriority");
@@ -138,7 +140,7 @@ static void prepare_pushover(struct settings *s)
 
 static void prepare_twilio(struct settings *s)
 {
-	if (*take(s, "twilioApiKey"))
+	if (*read_setting(s, "twilioApiKey"))
 		s->why = "it uses an API key; an sms channel needs the account's auth token";
 }
 
@@ -154,10 +156,10 @@ static void prepare_webhook(struct settings *s)
 				"its headers may be credentials, and a header cannot refer to a secret; "
 				"a channel in coordinator.yml can have them";
 	json_decref(headers);
-	if (strcmp(take(s, "httpMethod"), "get") == 0)
+	if (strcmp(read_setting(s, "httpMethod"), "get") == 0)
 		s->why = "a webhook cannot use the method GET";
 	if (!s->why)
-		import_say(s->im, IMPORT_APPROXIMATED, "notification: webhook", NULL,
+		import_report_field(s->im, IMPORT_APPROXIMATED, "notification: webhook", NULL,
 			"the receiver gets the JSON of quorate, not that of Uptime Kuma; "
 			"adapt the receiver, or give the channel a body");
 }
@@ -180,32 +182,34 @@ static void append_addresses(char **out, const char *list)
 static void prepare_smtp(struct settings *s)
 {
 	char *to = mem_strdup(""), *from = mem_strdup("");
-	const char *host = take(s, "smtpHost"), *tls = "starttls";
-	bool has_user = *take(s, "smtpUsername"), implicit = take_flag(s, "smtpSecure");
+	const char *host = read_setting(s, "smtpHost"), *tls = "starttls";
+	bool has_user = *read_setting(s, "smtpUsername"),
+	     implicit = read_flag_setting(s, "smtpSecure");
 
-	if (has_user != (*take(s, "smtpPassword") != '\0'))
+	if (has_user != (*read_setting(s, "smtpPassword") != '\0'))
 		s->why = "a login needs a user and a password";
 	if (implicit)
 		tls = "implicit";
-	else if (take_flag(s, "smtpIgnoreSTARTTLS") && !has_user)
+	else if (read_flag_setting(s, "smtpIgnoreSTARTTLS") && !has_user)
 		tls = "none";
 	else
-		import_say(s->im, IMPORT_APPROXIMATED, "notification: smtp", "tls",
+		import_report_field(s->im, IMPORT_APPROXIMATED, "notification: smtp", "tls",
 			"STARTTLS is required; for a server without it, set 'tls: none'");
 	json_object_set_new(s->channel, "tls", json_string(tls));
 	char *server = mem_printf(strchr(host, ':') ? "[%s]:%s" : "%s:%s", host,
-		*take(s, "smtpPort") ? take(s, "smtpPort")
-		: implicit           ? "465"
-				     : "587");
+		*read_setting(s, "smtpPort") ? read_setting(s, "smtpPort")
+		: implicit                   ? "465"
+					     : "587");
 	rewrite(s, "smtpHost", server);
-	append_addresses(&to, take(s, "smtpTo"));
-	append_addresses(&to, take(s, "smtpCC"));
-	append_addresses(&to, take(s, "smtpBCC"));
-	if (*take(s, "smtpBCC"))
-		import_say(s->im, IMPORT_APPROXIMATED, "notification: smtp", "email",
+	append_addresses(&to, read_setting(s, "smtpTo"));
+	append_addresses(&to, read_setting(s, "smtpCC"));
+	append_addresses(&to, read_setting(s, "smtpBCC"));
+	if (*read_setting(s, "smtpBCC"))
+		import_report_field(s->im, IMPORT_APPROXIMATED, "notification: smtp", "email",
 			"blind copies become recipients that the others can see");
 	rewrite(s, "smtpTo", to);
-	append_addresses(&from, take(s, *take(s, "smtpFrom") ? "smtpFrom" : "smtpUsername"));
+	append_addresses(
+		&from, read_setting(s, *read_setting(s, "smtpFrom") ? "smtpFrom" : "smtpUsername"));
 	rewrite(s, "smtpFrom", from);
 }
 
@@ -288,7 +292,7 @@ static bool is_too_short(const struct key *key, const char *text)
 /* The values of KEY as a new list of strings, or NULL if the channel would not accept them. */
 static json_t *values_of(struct settings *s, const struct key *key)
 {
-	const char *text = take(s, key->from);
+	const char *text = read_setting(s, key->from);
 	json_t *values = json_array();
 	bool valid = *text || (key->flags & KEY_OPTIONAL);
 
@@ -340,12 +344,12 @@ static void report_rest(const struct settings *s, const char *field)
 			name_index(general, name, -1) == -1)
 			mem_append(&names, "%s%s", *names ? ", " : "", name);
 	if (*names)
-		import_say(s->im, IMPORT_APPROXIMATED, field, NULL,
+		import_report_field(s->im, IMPORT_APPROXIMATED, field, NULL,
 			"these settings are not imported: %s", names);
 	free(names);
 }
 
-/* All keys are validated before the first secret is made, so that a refusal leaves none behind. */
+/* All keys are validated before the first secret is made, so that a rejection leaves none behind. */
 static json_t *convert(struct settings *s, const struct provider *provider, const char *field)
 {
 	json_t *values = json_array(), *channel = NULL;
@@ -357,9 +361,9 @@ static json_t *convert(struct settings *s, const struct provider *provider, cons
 		if (json_array_append_new(values, values_of(s, &keys[i])) == -1)
 			wrong = &keys[i];
 	if (s->why) {
-		import_say(s->im, IMPORT_IMPOSSIBLE, field, NULL, "%s", s->why);
+		import_report_field(s->im, IMPORT_IMPOSSIBLE, field, NULL, "%s", s->why);
 	} else if (wrong) {
-		import_say(s->im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(s->im, IMPORT_IMPOSSIBLE, field, NULL,
 			"%s is missing, or is not valid as the key '%s' of a channel", wrong->from,
 			wrong->to);
 	} else {
@@ -367,7 +371,7 @@ static json_t *convert(struct settings *s, const struct provider *provider, cons
 		for (size_t i = 0; keys[i].from; i++)
 			set_key(s, channel, &keys[i], json_array_get(values, i));
 		json_object_update(channel, s->channel);
-		import_say(s->im, IMPORT_MAPPED, field, "channels", "%s", keys[0].to);
+		import_report_field(s->im, IMPORT_MAPPED, field, "channels", "%s", keys[0].to);
 		report_rest(s, field);
 	}
 	json_decref(values);
@@ -390,7 +394,7 @@ json_t *kuma_channel(struct import *im, const json_t *config)
 	if (i < ARRAY_LEN(providers))
 		channel = convert(&s, &providers[i], field);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"quorate has no channel of this type; a webhook with a custom body may reach the service");
 	json_decref(s.all);
 	json_decref(s.rest);

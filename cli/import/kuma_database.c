@@ -71,24 +71,24 @@ static json_t *target_of_settings(const char *text)
 	return NULL;
 }
 
-static void take_connection(struct import *im, const char *field, const json_t *value)
+static void convert_connection(struct import *im, const char *field, const json_t *value)
 {
 	const char *text = value_text(value, "", "");
 	json_t *target = url_has_scheme(text) ? target_of_url(text) : target_of_settings(text);
 
 	if (!target) {
-		import_refuse(im, field,
+		import_skip(im, field,
 			"the monitor is skipped: no host and port were found; "
 			"a server can be checked by its port: quorate monitor add NAME --tcp HOST:PORT");
 		return;
 	}
 	import_set(im, "tcp", target);
-	import_say(im, IMPORT_APPROXIMATED, field, "tcp",
+	import_report_field(im, IMPORT_APPROXIMATED, field, "tcp",
 		"only the port of the first server is checked, without a login or a query");
 }
 
 const struct import_field kuma_database_fields[] = {
-	{.name = "databaseConnectionString", .take = take_connection},
-	IMPORT_BESIDE("databaseQuery"),
+	{.name = "databaseConnectionString", .convert = convert_connection},
+	IMPORT_ELSEWHERE("databaseQuery"),
 	{0},
 };

@@ -14,13 +14,13 @@
 
 /* ---- the request */
 
-static void take_url(struct import *im, const char *field, const json_t *value)
+static void convert_url(struct import *im, const char *field, const json_t *value)
 {
 	import_url_of(im, field, kuma_is_type(im, "websocket-upgrade") ? "websocket" : "http",
 		value_text(value, "", ""));
 }
 
-static void take_headers(struct import *im, const char *field, const json_t *value)
+static void convert_headers(struct import *im, const char *field, const json_t *value)
 {
 	json_t *headers = json_string_value(value) ? json_loads(json_string_value(value), 0, NULL)
 						   : json_incref((json_t *)(uintptr_t)value);
@@ -28,16 +28,16 @@ static void take_headers(struct import *im, const char *field, const json_t *val
 	if (headers || import_is_empty(value))
 		import_headers(im, field, headers);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a JSON object");
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a JSON object");
 	json_decref(headers);
 }
 
-static void take_body(struct import *im, const char *field, const json_t *value)
+static void convert_body(struct import *im, const char *field, const json_t *value)
 {
 	const char *encoding = value_text(im->source, "httpBodyEncoding", "json");
 
 	if (import_is_empty(value) || !json_is_string(value)) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 		return;
 	}
 	import_body(im, field, json_string_value(value));
@@ -47,7 +47,7 @@ static void take_body(struct import *im, const char *field, const json_t *value)
 					       : "application/json");
 }
 
-static void take_oauth(struct import *im, const char *field)
+static void convert_oauth(struct import *im, const char *field)
 {
 	const json_t *m = im->source;
 
@@ -63,38 +63,38 @@ static void take_oauth(struct import *im, const char *field)
 			json_string("body"));
 }
 
-static void take_certificate(struct import *im, const char *field)
+static void convert_certificate(struct import *im, const char *field)
 {
 	import_certificate(im, field, value_text(im->source, "tlsCert", ""),
 		value_text(im->source, "tlsKey", ""));
 	if (*value_text(im->source, "tlsCa", ""))
-		import_say(im, IMPORT_IMPOSSIBLE, "tlsCa", NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, "tlsCa", NULL,
 			"a monitor has no CA of its own; the probes have to trust this one");
 }
 
-static void take_login(struct import *im, const char *field, const json_t *value)
+static void convert_login(struct import *im, const char *field, const json_t *value)
 {
 	const char *method = json_string_value(value) ? json_string_value(value) : "";
 	char *bearer = mem_printf("Bearer %s", value_text(im->source, "bearer_token", ""));
 
 	if (!*method)
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (strcmp(method, "basic") == 0)
 		import_login(im, field, value_text(im->source, "basic_auth_user", ""),
 			value_text(im->source, "basic_auth_pass", ""));
 	else if (strcmp(method, "bearer") == 0)
 		import_header(im, field, "Authorization", bearer);
 	else if (strcmp(method, "oauth2-cc") == 0)
-		take_oauth(im, field);
+		convert_oauth(im, field);
 	else if (strcmp(method, "mtls") == 0)
-		take_certificate(im, field);
+		convert_certificate(im, field);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"accepted: basic, bearer, oauth2-cc and mtls");
 	free(bearer);
 }
 
-static void take_proxy(struct import *im, const char *field, const json_t *value)
+static void convert_proxy(struct import *im, const char *field, const json_t *value)
 {
 	const json_t *proxy = kuma_find(im, "proxyList", value);
 	char *url = mem_printf("%s://%s%s:%s", value_text(proxy, "protocol", "http"),
@@ -102,51 +102,52 @@ static void take_proxy(struct import *im, const char *field, const json_t *value
 		value_text(proxy, "host", ""), value_text(proxy, "port", ""));
 
 	if (!(json_number_value(value) > 0) || import_flag(json_object_get(proxy, "active")) == 0)
-		import_say(im, IMPORT_MAPPED, field, NULL, "not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "not set");
 	else if (proxy)
 		import_proxy(im, field, url);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"this proxy is not in the file; proxies are in the probes' configuration, and request.proxy names one");
 	free(url);
 }
 
-static void take_cache_bust(struct import *im, const char *field, const json_t *value)
+static void convert_cache_bust(struct import *im, const char *field, const json_t *value)
 {
 	const char *url = value_text(im->monitor, "http", "");
 
 	if (!json_is_true(value)) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "not set");
 		return;
 	}
 	import_set(im, "http",
 		json_sprintf(
 			"%s%cuptime_kuma_cachebuster={{now}}", url, strchr(url, '?') ? '&' : '?'));
-	import_say(im, IMPORT_APPROXIMATED, field, "http",
+	import_report_field(im, IMPORT_APPROXIMATED, field, "http",
 		"the parameter has the time in seconds instead of a random text");
 }
 
-static void take_redirects(struct import *im, const char *field, const json_t *value)
+static void convert_redirects(struct import *im, const char *field, const json_t *value)
 {
 	json_int_t n = json_integer_value(value);
 
 	if (n <= 0) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "0: redirects are not followed");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "0: redirects are not followed");
 		return;
 	}
 	import_map(im, field, "expect.follow", json_integer(n < REDIRECTS_MAX ? n : REDIRECTS_MAX));
 	if (n > REDIRECTS_MAX)
-		import_say(im, IMPORT_APPROXIMATED, field, "expect.follow",
+		import_report_field(im, IMPORT_APPROXIMATED, field, "expect.follow",
 			"at most %d redirects are followed", REDIRECTS_MAX);
 	import_set(im, "request.cookies", json_true());
 	if (!url_is_https(value_text(im->source, "url", "")))
-		import_say(im, IMPORT_APPROXIMATED, field, "request.cookies",
+		import_report_field(im, IMPORT_APPROXIMATED, field, "request.cookies",
 			"Uptime Kuma keeps cookies only over https; quorate keeps them over http too");
 }
 
 /* ---- the response */
 
-/* Uptime Kuma prints a JSON body again, without white space, before it looks for the keyword. Returns the
+/* Uptime Kuma serializes a JSON body again, without white space, before it searches for the keyword. Returns the
  * regular expression that finds KEYWORD in the original body. */
 static json_t *spaced(const char *keyword)
 {
@@ -167,13 +168,13 @@ static json_t *spaced(const char *keyword)
 	return out;
 }
 
-static void take_keyword(struct import *im, const char *field, const json_t *value)
+static void convert_keyword(struct import *im, const char *field, const json_t *value)
 {
 	const char *keyword = value_text(value, "", "");
 	bool inverted = kuma_is_set(im, "invertKeyword");
 
 	if (!kuma_is_type(im, "keyword") || !*keyword) {
-		import_needless(im, field, value);
+		import_ignored(im, field, value);
 		return;
 	}
 	if (strstr(keyword, "\":"))
@@ -208,8 +209,8 @@ static bool compare(
 	return known;
 }
 
-/* A simple path of JSONata ("$.data[0].status") is a JSON Pointer with other signs. */
-static void take_json_path(struct import *im, const char *field, const json_t *value)
+/* A simple path of JSONata ("$.data[0].status") is a JSON Pointer with other punctuation. */
+static void convert_json_path(struct import *im, const char *field, const json_t *value)
 {
 	const char *path = value_text(value, "", "");
 	bool quoted = strpbrk(path, "`\"'") != NULL;
@@ -219,89 +220,90 @@ static void take_json_path(struct import *im, const char *field, const json_t *v
 			: NULL;
 
 	if (!kuma_is_type(im, "json-query"))
-		import_needless(im, field, value);
+		import_ignored(im, field, value);
 	else if (pointer && compare(im, pointer, value_text(im->source, "jsonPathOperator", "=="),
 				    json_object_get(im->source, "expectedValue")))
-		import_say(im, *pointer ? IMPORT_MAPPED : IMPORT_APPROXIMATED, field, "expect.json",
-			"%s",
+		import_report_field(im, *pointer ? IMPORT_MAPPED : IMPORT_APPROXIMATED, field,
+			"expect.json", "%s",
 			*pointer ? "compared as text; a list in the path needs its index"
 				 : "the whole body is compared, and must be JSON");
 	else
-		import_refuse(im, field,
+		import_skip(im, field,
 			"the monitor is skipped: JSONata is not supported; expect.json evaluates single values");
 	free(pointer);
 }
 
-static void take_retry_only(struct import *im, const char *field, const json_t *value)
+static void convert_retry_only(struct import *im, const char *field, const json_t *value)
 {
 	if (json_is_true(value) && kuma_is_type(im, "json-query"))
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL,
 			"alert.after applies to every kind of failure");
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "not set");
 }
 
 /* ---- websocket-upgrade */
 
-static void take_subprotocol(struct import *im, const char *field, const json_t *value)
+static void convert_subprotocol(struct import *im, const char *field, const json_t *value)
 {
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else
 		import_header(im, field, "Sec-WebSocket-Protocol", value_text(value, "", ""));
 }
 
-static void take_handshake(struct import *im, const char *field, const json_t *value)
+static void convert_handshake(struct import *im, const char *field, const json_t *value)
 {
 	if (json_is_true(value))
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "the handshake must be valid");
+		import_report_field(
+			im, IMPORT_IMPOSSIBLE, field, NULL, "the handshake must be valid");
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "not set");
 }
 
 /* ---- the tables. Fields are converted in this order. */
 
 #define LOGIN_FIELDS                                                                               \
-	{.name = "authMethod", .take = take_login}, IMPORT_BESIDE("basic_auth_user"),              \
-		IMPORT_BESIDE("basic_auth_pass"), IMPORT_BESIDE("bearer_token"),                   \
-		IMPORT_BESIDE("oauth_client_id"), IMPORT_BESIDE("oauth_client_secret"),            \
-		IMPORT_BESIDE("oauth_token_url"), IMPORT_BESIDE("oauth_scopes"),                   \
-		IMPORT_BESIDE("oauth_audience"), IMPORT_BESIDE("oauth_auth_method"),               \
-		IMPORT_BESIDE("tlsCert"), IMPORT_BESIDE("tlsKey"), IMPORT_BESIDE("tlsCa")
+	{.name = "authMethod", .convert = convert_login}, IMPORT_ELSEWHERE("basic_auth_user"),     \
+		IMPORT_ELSEWHERE("basic_auth_pass"), IMPORT_ELSEWHERE("bearer_token"),             \
+		IMPORT_ELSEWHERE("oauth_client_id"), IMPORT_ELSEWHERE("oauth_client_secret"),      \
+		IMPORT_ELSEWHERE("oauth_token_url"), IMPORT_ELSEWHERE("oauth_scopes"),             \
+		IMPORT_ELSEWHERE("oauth_audience"), IMPORT_ELSEWHERE("oauth_auth_method"),         \
+		IMPORT_ELSEWHERE("tlsCert"), IMPORT_ELSEWHERE("tlsKey"), IMPORT_ELSEWHERE("tlsCa")
 
 const struct import_field kuma_http_fields[] = {
-	{.name = "url", .take = take_url},
-	{.name = "cacheBust", .take = take_cache_bust},
-	{.name = "method", .take = import_method},
-	{.name = "headers", .take = take_headers},
-	{.name = "body", .take = take_body},
-	IMPORT_BESIDE("httpBodyEncoding"),
+	{.name = "url", .convert = convert_url},
+	{.name = "cacheBust", .convert = convert_cache_bust},
+	{.name = "method", .convert = import_method},
+	{.name = "headers", .convert = convert_headers},
+	{.name = "body", .convert = convert_body},
+	IMPORT_ELSEWHERE("httpBodyEncoding"),
 	LOGIN_FIELDS,
-	{.name = "ignoreTls", .take = import_insecure},
+	{.name = "ignoreTls", .convert = import_insecure},
 	{.name = "accepted_statuscodes", .to = "expect.status", .as = AS_TEXTS},
-	{.name = "maxredirects", .take = take_redirects},
-	{.name = "keyword", .take = take_keyword},
-	IMPORT_BESIDE("invertKeyword"),
-	{.name = "jsonPath", .take = take_json_path},
-	IMPORT_BESIDE("jsonPathOperator"),
-	IMPORT_BESIDE("expectedValue"),
-	{.name = "retryOnlyOnStatusCodeFailure", .take = take_retry_only},
-	{.name = "expiryNotification", .take = kuma_expiry},
-	{.name = "proxyId", .take = take_proxy},
+	{.name = "maxredirects", .convert = convert_redirects},
+	{.name = "keyword", .convert = convert_keyword},
+	IMPORT_ELSEWHERE("invertKeyword"),
+	{.name = "jsonPath", .convert = convert_json_path},
+	IMPORT_ELSEWHERE("jsonPathOperator"),
+	IMPORT_ELSEWHERE("expectedValue"),
+	{.name = "retryOnlyOnStatusCodeFailure", .convert = convert_retry_only},
+	{.name = "expiryNotification", .convert = kuma_expiry},
+	{.name = "proxyId", .convert = convert_proxy},
 	{.name = "ipFamily", .to = "request.family"},
 	{0},
 };
 
 const struct import_field kuma_websocket_fields[] = {
-	{.name = "url", .take = take_url},
-	{.name = "headers", .take = take_headers},
-	{.name = "wsSubprotocol", .take = take_subprotocol},
-	{.name = "wsIgnoreSecWebsocketAcceptHeader", .take = take_handshake},
+	{.name = "url", .convert = convert_url},
+	{.name = "headers", .convert = convert_headers},
+	{.name = "wsSubprotocol", .convert = convert_subprotocol},
+	{.name = "wsIgnoreSecWebsocketAcceptHeader", .convert = convert_handshake},
 	{.name = "accepted_statuscodes",
 		.fate = IMPORT_APPROXIMATED,
 		.note = "the handshake is evaluated, and not the code with which the server closes"},
 	LOGIN_FIELDS,
-	{.name = "ignoreTls", .take = import_insecure},
-	{.name = "expiryNotification", .take = kuma_expiry},
+	{.name = "ignoreTls", .convert = import_insecure},
+	{.name = "expiryNotification", .convert = kuma_expiry},
 	{0},
 };

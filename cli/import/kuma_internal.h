@@ -38,7 +38,7 @@ extern const struct import_field kuma_database_fields[];
 
 /* ---- kuma_channel.c */
 /* The keys of a channel for the settings of a notification, a new reference, or NULL. Either way, the
- * current item of the report says what became of them. CONFIG may be any value, or NULL. */
+ * current item of the report gets their outcome. CONFIG may be any value, or NULL. */
 json_t *kuma_channel(struct import *im, const json_t *config);
 
 /* ---- kuma_routes.c and kuma_pages.c. Each written MONITOR is noted with its SOURCE first. */

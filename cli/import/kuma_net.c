@@ -18,7 +18,7 @@ static json_t *with_port(const struct import *im, const char *host, int otherwis
 		strchr(host, ':') ? "[%s]:%.0f" : "%s:%.0f", host, port > 0 ? port : otherwise);
 }
 
-static void take_host(struct import *im, const char *field, const json_t *value)
+static void convert_hostname(struct import *im, const char *field, const json_t *value)
 {
 	const char *host = value_text(value, "", "");
 
@@ -40,11 +40,11 @@ static void set_starttls(struct import *im, const char *field)
 	const char *protocol = port == 143 ? "imap" : port == 5222 ? "xmpp" : "smtp";
 
 	import_set(im, "request.starttls", json_string(protocol));
-	import_say(im, IMPORT_APPROXIMATED, field, "request.starttls",
+	import_report_field(im, IMPORT_APPROXIMATED, field, "request.starttls",
 		"%s, by the number of the port", protocol);
 }
 
-static void take_port_security(struct import *im, const char *field, const json_t *value)
+static void convert_port_security(struct import *im, const char *field, const json_t *value)
 {
 	const char *security =
 		kuma_is_set(im, "expiryNotification") ? value_text(value, "", "") : "";
@@ -54,23 +54,23 @@ static void take_port_security(struct import *im, const char *field, const json_
 	else if (strcmp(security, "starttls") == 0)
 		set_starttls(im, field);
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "no TLS");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "no TLS");
 }
 
-static void take_alert(struct import *im, const char *field, const json_t *value)
+static void convert_alert(struct import *im, const char *field, const json_t *value)
 {
 	if (import_is_empty(value) || strcmp(value_text(value, "", ""), "none") == 0)
-		import_say(im, IMPORT_MAPPED, field, NULL, "not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "not set");
 	else
-		import_refuse(im, field,
+		import_skip(im, field,
 			"the monitor is skipped: a TLS handshake cannot be expected to fail");
 }
 
-static void take_smtp_host(struct import *im, const char *field, const json_t *value)
+static void convert_smtp_host(struct import *im, const char *field, const json_t *value)
 {
 	const char *security = value_text(im->source, "smtpSecurity", "");
 
-	take_host(im, field, value);
+	convert_hostname(im, field, value);
 	if (strcmp(security, "starttls") == 0) {
 		import_map(im, "smtpSecurity", "request.starttls", json_string("smtp"));
 		return;
@@ -78,7 +78,7 @@ static void take_smtp_host(struct import *im, const char *field, const json_t *v
 	if (strcmp(security, "secure") == 0)
 		import_map(im, "smtpSecurity", "request.tls", json_true());
 	else if (strcmp(security, "nostarttls") != 0)
-		import_say(im, IMPORT_APPROXIMATED, "smtpSecurity", NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, "smtpSecurity", NULL,
 			"not set: STARTTLS is not used, even if the server offers it");
 	import_set(im, "request.dialogue",
 		json_pack("[{s:s}, {s:s}, {s:s}, {s:s}]", "expect_regex", "(?m)^220 ", "send",
@@ -90,7 +90,7 @@ static void take_smtp_host(struct import *im, const char *field, const json_t *v
 
 /* ---- dns */
 
-static void take_server(struct import *im, const char *field, const json_t *value)
+static void convert_server(struct import *im, const char *field, const json_t *value)
 {
 	const char *list = value_text(value, "", ""), *first = list + strspn(list, " ,");
 	char *server = mem_strndup(first, strcspn(first, " ,"));
@@ -100,7 +100,7 @@ static void take_server(struct import *im, const char *field, const json_t *valu
 		(port > 0 && port != 53) || strchr(server, ':') ? with_port(im, server, 53)
 								: json_string(server));
 	if (strchr(first, ','))
-		import_say(im, IMPORT_APPROXIMATED, field, "request.server",
+		import_report_field(im, IMPORT_APPROXIMATED, field, "request.server",
 			"only the first of the name servers is queried");
 	free(server);
 }
@@ -147,7 +147,7 @@ static char *regex_of(const json_t *group, bool is_name)
 }
 
 /* One record must fulfil all conditions. Of MX, SRV and CAA they see the last part only. */
-static void take_conditions(struct import *im, const char *field, const json_t *value)
+static void convert_conditions(struct import *im, const char *field, const json_t *value)
 {
 	const char *type = value_text(im->source, "dns_resolve_type", "A");
 	const char *skip = strcmp(type, "MX") == 0    ? "\\d+ "
@@ -157,17 +157,17 @@ static void take_conditions(struct import *im, const char *field, const json_t *
 	char *regex = possible ? regex_of(value, strcmp(type, "TXT") != 0) : NULL;
 
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (regex)
 		import_map(im, field, "expect.answers.all",
 			json_pack("[o]", json_sprintf("/^%s%s/", skip, regex)));
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"accepted: string comparisons, for other records than SOA and CAA");
 	free(regex);
 }
 
-/* ---- grpc-keyword: calls any method, and looks for a text in the answer */
+/* ---- grpc-keyword: calls any method, and searches the response for a string */
 
 static bool asks_for_health(const json_t *source)
 {
@@ -175,26 +175,26 @@ static bool asks_for_health(const json_t *source)
 	       strcasestr(value_text(source, "grpcServiceName", ""), "health") != NULL;
 }
 
-static void take_grpc_url(struct import *im, const char *field, const json_t *value)
+static void convert_grpc_url(struct import *im, const char *field, const json_t *value)
 {
 	if (asks_for_health(im->source))
 		import_map(im, field, "grpc", json_incref((json_t *)(uintptr_t)value));
 	else
-		import_refuse(im, field,
+		import_skip(im, field,
 			"the monitor is skipped: of gRPC, only the health check can be called (grpc.health.v1.Health/Check)");
 }
 
 /* Uptime Kuma does not watch the expiry of a gRPC server's certificate. */
-static void take_grpc_tls(struct import *im, const char *field, const json_t *value)
+static void convert_grpc_tls(struct import *im, const char *field, const json_t *value)
 {
 	if (import_flag(value) == 1)
 		import_map(im, field, "request.tls", json_true());
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "no TLS");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "no TLS");
 	import_no_certificate_days(im, field);
 }
 
-static void take_grpc_body(struct import *im, const char *field, const json_t *value)
+static void convert_grpc_body(struct import *im, const char *field, const json_t *value)
 {
 	json_t *body = json_loads(value_text(value, "", ""), 0, NULL);
 
@@ -202,50 +202,51 @@ static void take_grpc_body(struct import *im, const char *field, const json_t *v
 		import_map(im, field, "request.grpc_service",
 			json_string(value_text(body, "service", "")));
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "no service: the server as a whole");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "no service: the server as a whole");
 	json_decref(body);
 }
 
-static void take_grpc_keyword(struct import *im, const char *field, const json_t *value)
+static void convert_grpc_keyword(struct import *im, const char *field, const json_t *value)
 {
 	bool serving = strstr("{\"status\":\"SERVING\"}", value_text(value, "", "")) != NULL;
 
 	if (serving == kuma_is_set(im, "invertKeyword"))
-		import_refuse(im, field, "the monitor is skipped: a gRPC check expects SERVING");
+		import_skip(im, field, "the monitor is skipped: a gRPC check expects SERVING");
 	else
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL,
 			"the status must be SERVING; NOT_SERVING fails");
 }
 
 /* ---- the tables. Fields are converted in this order. */
 
 const struct import_field kuma_ping_fields[] = {
-	{.name = "hostname", .take = take_host},
+	{.name = "hostname", .convert = convert_hostname},
 	{.name = "packetSize", .to = "request.size", .as = AS_NUMBER},
 	{.name = "ping_count", .to = "request.packets", .as = AS_NUMBER},
 	{0},
 };
 
 const struct import_field kuma_port_fields[] = {
-	{.name = "hostname", .take = take_host},
-	IMPORT_BESIDE("port"),
-	{.name = "smtpSecurity", .take = take_port_security},
-	{.name = "expiryNotification", .take = kuma_expiry},
-	{.name = "expectedTlsAlert", .take = take_alert},
+	{.name = "hostname", .convert = convert_hostname},
+	IMPORT_ELSEWHERE("port"),
+	{.name = "smtpSecurity", .convert = convert_port_security},
+	{.name = "expiryNotification", .convert = kuma_expiry},
+	{.name = "expectedTlsAlert", .convert = convert_alert},
 	{0},
 };
 
 const struct import_field kuma_smtp_fields[] = {
-	{.name = "hostname", .take = take_smtp_host},
-	IMPORT_BESIDE("port"),
-	IMPORT_BESIDE("smtpSecurity"),
-	{.name = "expiryNotification", .take = kuma_expiry},
+	{.name = "hostname", .convert = convert_smtp_host},
+	IMPORT_ELSEWHERE("port"),
+	IMPORT_ELSEWHERE("smtpSecurity"),
+	{.name = "expiryNotification", .convert = kuma_expiry},
 	{0},
 };
 
 const struct import_field kuma_ntp_fields[] = {
-	{.name = "hostname", .take = take_host},
-	IMPORT_BESIDE("port"),
+	{.name = "hostname", .convert = convert_hostname},
+	IMPORT_ELSEWHERE("port"),
 	{.name = "ntpTimeOffsetThreshold", .to = "expect.clock_offset", .as = AS_MS},
 	{.name = "ntpStratumThreshold", .fate = IMPORT_IMPOSSIBLE, .note = NO_THRESHOLD},
 	{.name = "ntpRootDispersionThreshold", .fate = IMPORT_IMPOSSIBLE, .note = NO_THRESHOLD},
@@ -253,21 +254,21 @@ const struct import_field kuma_ntp_fields[] = {
 };
 
 const struct import_field kuma_dns_fields[] = {
-	{.name = "hostname", .take = take_host},
-	{.name = "dns_resolve_server", .take = take_server},
-	IMPORT_BESIDE("port"),
+	{.name = "hostname", .convert = convert_hostname},
+	{.name = "dns_resolve_server", .convert = convert_server},
+	IMPORT_ELSEWHERE("port"),
 	{.name = "dns_resolve_type", .to = "request.record"},
-	{.name = "conditions", .take = take_conditions},
+	{.name = "conditions", .convert = convert_conditions},
 	{0},
 };
 
 const struct import_field kuma_grpc_fields[] = {
-	{.name = "grpcUrl", .take = take_grpc_url},
-	{.name = "grpcEnableTls", .take = take_grpc_tls},
-	{.name = "grpcBody", .take = take_grpc_body},
-	{.name = "keyword", .take = take_grpc_keyword},
-	IMPORT_BESIDE("invertKeyword"),
-	IMPORT_BESIDE("grpcServiceName"),
-	IMPORT_BESIDE("grpcMethod"),
+	{.name = "grpcUrl", .convert = convert_grpc_url},
+	{.name = "grpcEnableTls", .convert = convert_grpc_tls},
+	{.name = "grpcBody", .convert = convert_grpc_body},
+	{.name = "keyword", .convert = convert_grpc_keyword},
+	IMPORT_ELSEWHERE("invertKeyword"),
+	IMPORT_ELSEWHERE("grpcServiceName"),
+	IMPORT_ELSEWHERE("grpcMethod"),
 	{0},
 };

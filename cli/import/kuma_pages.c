@@ -79,7 +79,7 @@ static void add_component(
 		if (json_array_size(monitors) < COMPONENT_MONITORS_MAX)
 			json_array_append_new(monitors, json_string(monitor));
 	if (json_object_size(names) > COMPONENT_MONITORS_MAX)
-		import_say(im, IMPORT_APPROXIMATED, "status page", "components",
+		import_report_field(im, IMPORT_APPROXIMATED, "status page", "components",
 			"a component has its first %d monitors", COMPONENT_MONITORS_MAX);
 	json_array_append_new(
 		list, json_pack("{s:o, s:o*, s:o}", "name", name ? name : json_string("?"), "group",
@@ -104,7 +104,7 @@ static void add_group(struct import *im, const json_t *group, json_t *each, json
 			add_component(im, each, name, title, names);
 			json_object_update(all, names);
 		} else {
-			import_say(im, IMPORT_IMPOSSIBLE, "status page", "components",
+			import_report_field(im, IMPORT_IMPOSSIBLE, "status page", "components",
 				"'%s' is not shown, because that monitor is not imported", name);
 		}
 		free(name);
@@ -131,7 +131,7 @@ static json_t *components_of(struct import *im, const json_t *page)
 		return each;
 	}
 	json_decref(each);
-	import_say(im, IMPORT_APPROXIMATED, "status page", "components",
+	import_report_field(im, IMPORT_APPROXIMATED, "status page", "components",
 		"a page has at most %d components, so each group becomes one%s", COMPONENTS_MAX,
 		json_array_size(merged) > COMPONENTS_MAX ? ", and the last groups are omitted"
 							 : "");
@@ -145,7 +145,7 @@ static void report_rows(struct import *im, const json_t *page, const char *table
 	json_t *rows = rows_of(im, table, "status_page_id", page);
 
 	if (json_array_size(rows) > 0)
-		import_say(im, IMPORT_IMPOSSIBLE, table, NULL, "%s", why);
+		import_report_field(im, IMPORT_IMPOSSIBLE, table, NULL, "%s", why);
 	json_decref(rows);
 }
 
@@ -157,7 +157,7 @@ static void report_rest(struct import *im, const json_t *page)
 	bool is_restricted = import_flag(json_object_get(page, "published")) == 0 ||
 			     !import_is_empty(json_object_get(page, "password"));
 
-	import_say(im, IMPORT_APPROXIMATED, "status page", "private", "%s",
+	import_report_field(im, IMPORT_APPROXIMATED, "status page", "private", "%s",
 		is_restricted
 			? "it was not published, or had a password; now everybody who knows its secret URL can read it"
 			: "it has a secret URL, because Uptime Kuma may not have been public; 'private: false' publishes it");
@@ -165,7 +165,7 @@ static void report_rest(struct import *im, const json_t *page)
 		const json_t *value = json_object_get(page, columns[i]);
 
 		if (!import_is_empty(value) && import_flag(value) != 0)
-			import_say(im, IMPORT_IMPOSSIBLE, columns[i], NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, columns[i], NULL,
 				"this setting of a status page is not imported");
 	}
 	report_rows(im, page, "status_page_cname",
@@ -179,7 +179,7 @@ static void add_page(struct import *im, const json_t *page)
 	json_t *components = components_of(im, page);
 
 	if (json_array_size(components) == 0) {
-		import_say(im, IMPORT_IMPOSSIBLE, "status page", NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, "status page", NULL,
 			"the page is skipped: it shows no imported monitor");
 		json_decref(components);
 		return;
@@ -192,7 +192,7 @@ static void add_page(struct import *im, const json_t *page)
 		json_pack("{s:s, s:o*, s:b, s:o}", "name", name, "title",
 			heading(value_text(page, "title", "")), "private", true, "components",
 			components));
-	import_say(im, IMPORT_MAPPED, "status page", "status_pages", "%s", "");
+	import_report_field(im, IMPORT_MAPPED, "status page", "status_pages", "%s", "");
 	report_rest(im, page);
 	free(slug);
 	free(name);
@@ -205,7 +205,7 @@ void kuma_convert_pages(struct import *im)
 
 	if (!json_is_object(json_object_get(im->notes, "tables"))) {
 		import_begin(im, im->notes, "the backup");
-		import_say(im, IMPORT_IMPOSSIBLE, "status page", NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, "status page", NULL,
 			"a backup has no status pages; import kuma.db to get them");
 		import_end_other(im);
 		return;
@@ -215,7 +215,7 @@ void kuma_convert_pages(struct import *im)
 		if (json_array_size(json_object_get(im->objects, "status_pages")) < PAGES_MAX)
 			add_page(im, page);
 		else
-			import_say(im, IMPORT_IMPOSSIBLE, "status page", NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, "status page", NULL,
 				"an organization has at most %d pages", PAGES_MAX);
 		import_end_other(im);
 	}

@@ -177,7 +177,7 @@ json_t *kuma_backup(const json_t *root)
 
 	json_array_foreach (given, i, one)
 		json_array_append_new(list, monitor_of(one));
-	json_object_foreach (given, id, one) /* as the program itself has them */
+	json_object_foreach (given, id, one) /* monitorList may also be an object, keyed by id */
 		json_array_append_new(list, monitor_of(one));
 	if (tables) {
 		join(tables, list);

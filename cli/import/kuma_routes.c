@@ -35,7 +35,7 @@ static json_t *add_channel(struct import *im, const json_t *config)
 	const char *organization = im->options.organization;
 
 	if (json_array_size(json_object_get(im->objects, "channels")) == CHANNELS_MAX) {
-		import_say(im, IMPORT_IMPOSSIBLE, "notification", NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, "notification", NULL,
 			"at most %d channels are imported", CHANNELS_MAX);
 		return NULL;
 	}
@@ -107,7 +107,7 @@ void kuma_note_notifications(struct import *im, const json_t *source, json_t *mo
 	       *ids = member_or_add(use, "ids", json_object);
 
 	json_object_set(use, "monitor", monitor);
-	/* A group is down when a monitor in it is, so its recipients hear of that outage too. */
+	/* A group is down when a monitor in it is, so its recipients are notified of that outage too. */
 	for (int depth = 0; source && depth <= KUMA_GROUP_DEPTH_MAX; depth++) {
 		add_ids(ids, source);
 		source = kuma_find(im, "groups", json_object_get(source, "parent"));
@@ -126,10 +126,10 @@ static void rename_tags(struct import *im, json_t *labels, const json_t *kept)
 		char *label = mem_printf("%s%s", is_taken ? "tag-" : "", name);
 
 		if (json_object_size(labels) == LABELS_MAX || json_object_get(labels, label))
-			import_say(im, IMPORT_IMPOSSIBLE, "tags", NULL,
+			import_report_field(im, IMPORT_IMPOSSIBLE, "tags", NULL,
 				"'%s' does not fit beside the labels of the routes", name);
 		else if (json_object_set(labels, label, value) == 0 && is_taken)
-			import_say(im, IMPORT_APPROXIMATED, "tags", "labels",
+			import_report_field(im, IMPORT_APPROXIMATED, "tags", "labels",
 				"'%s' becomes '%s', because routes use that label", name, label);
 		free(label);
 	}
@@ -138,16 +138,16 @@ static void rename_tags(struct import *im, json_t *labels, const json_t *kept)
 static void report_recipients(struct import *im, size_t wanted, size_t routed)
 {
 	if (wanted == 0)
-		import_say(im, IMPORT_MAPPED, "notificationIDList", "labels",
+		import_report_field(im, IMPORT_MAPPED, "notificationIDList", "labels",
 			"none: the label 'notify: nobody' selects a silent route");
 	else if (routed == wanted)
-		import_say(im, IMPORT_MAPPED, "notificationIDList", "labels",
+		import_report_field(im, IMPORT_MAPPED, "notificationIDList", "labels",
 			"each label selects the route to one channel");
 	else if (routed > 0)
-		import_say(im, IMPORT_APPROXIMATED, "notificationIDList", "labels",
+		import_report_field(im, IMPORT_APPROXIMATED, "notificationIDList", "labels",
 			"some of its notifications are not imported");
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, "notificationIDList", NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, "notificationIDList", NULL,
 			"none of its notifications is imported; it takes the default route, if there is one");
 }
 
@@ -176,7 +176,7 @@ static bool label_monitor(struct import *im, json_t *monitor, json_t *ids, const
 
 /* ---- routes */
 
-/* The route NAME that all files of the import share, borrowed. KEYS is taken. */
+/* The route NAME that all files of the import share, borrowed. Takes ownership of KEYS. */
 static json_t *shared_route(struct import *im, const char *name, json_t *keys)
 {
 	json_t *route = item_with(json_object_get(im->objects, "routes"), "name", name);

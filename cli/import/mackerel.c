@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Mackerel: monitors.json of `mkr monitors pull`, which is also what its API answers. External
- * monitors become http monitors. The other types judge metrics that an agent or a service sends,
+ * Mackerel: monitors.json of `mkr monitors pull`, which is also what its API returns. External monitors become http monitors. The other types evaluate metrics that an agent or a service sends,
  * and nothing that can be checked from outside.
  *
  * An external monitor checks once a minute from one place, and ends a check after 15 seconds.
@@ -34,52 +33,52 @@ static const struct {
 	{"query", "queries metrics that are in Mackerel"},
 };
 
-static void take_type(struct import *im, const char *field, const json_t *value)
+static void convert_type(struct import *im, const char *field, const json_t *value)
 {
 	const char *type = json_string_value(value);
 
 	if (type && strcmp(type, "external") == 0) {
-		import_say(im, IMPORT_MAPPED, field, "http", "external");
+		import_report_field(im, IMPORT_MAPPED, field, "http", "external");
 		return;
 	}
 	for (size_t i = 0; type && i < ARRAY_LEN(other_types); i++)
 		if (strcmp(type, other_types[i].type) == 0) {
 			char *name = mem_printf("%s: %s", field, type);
-			import_refuse(im, name, other_types[i].why);
+			import_skip(im, name, other_types[i].why);
 			free(name);
 			return;
 		}
-	import_refuse(im, field,
+	import_skip(im, field,
 		"unknown; expected: external, host, connectivity, service, expression, "
 		"anomalyDetection or query");
 }
 
 /* ---- fields of external monitors */
 
-static void take_url(struct import *im, const char *field, const json_t *value)
+static void convert_url(struct import *im, const char *field, const json_t *value)
 {
 	const char *url = json_string_value(value);
 
 	if (url && *url)
 		import_url(im, field, url);
 	else
-		import_refuse(im, field, "the monitor is skipped: there is no URL");
+		import_skip(im, field, "the monitor is skipped: there is no URL");
 }
 
-static void take_muted(struct import *im, const char *field, const json_t *value)
+static void convert_muted(struct import *im, const char *field, const json_t *value)
 {
 	if (import_flag(value) != 1) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "false: alerts as usual");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "false: alerts as usual");
 		return;
 	}
 	import_set(im, "enabled", json_false());
-	import_say(im, IMPORT_APPROXIMATED, field, "enabled",
+	import_report_field(im, IMPORT_APPROXIMATED, field, "enabled",
 		"a muted monitor is checked, and nobody is notified. Here it is paused. To have it checked without "
 		"notifications, remove 'enabled: false' and run: quorate mute add MONITOR --for 30d");
 }
 
 /* Whether a check of SOURCE may change something on its target. Then quorate does not repeat it at
- * once, and believes the second scheduled check instead (quorum.rounds: 0). */
+ * once, and waits for the second scheduled check instead (quorum.rounds: 0). */
 static bool changes_target(const json_t *source)
 {
 	const char *method = value_text(source, "method", "GET");
@@ -88,41 +87,43 @@ static bool changes_target(const json_t *source)
 }
 
 /*
- * Mackerel opens an alert at the Nth failure in a row, N-1 minutes after the first one. The rounds of
- * quorate's confirmation are seconds apart and say something else: that several places agree. So
- * the patience becomes alert.after.
+ * Mackerel opens an alert at the Nth failure in a row, N-1 minutes after the first one.
+ * quorate's confirmation rounds are seconds apart and have another purpose: to show that several
+ * locations agree. So the delay becomes alert.after.
  */
-static void take_attempts(struct import *im, const char *field, const json_t *value)
+static void convert_attempts(struct import *im, const char *field, const json_t *value)
 {
 	json_int_t attempts = json_integer_value(value);
 	bool slowly = changes_target(im->source);
 	json_int_t minutes = attempts - 1 - slowly;
 
 	if (!json_is_integer(value) || attempts < 0 || attempts > 1000) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a number from 1 to 10");
+		import_report_field(
+			im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a number from 1 to 10");
 		return;
 	}
 	if (minutes > 0)
 		import_set(im, "alert.after", json_sprintf("%lldm", (long long)minutes));
 	if (attempts <= 1 && !slowly)
-		import_say(im, IMPORT_MAPPED, field, NULL,
+		import_report_field(im, IMPORT_MAPPED, field, NULL,
 			"1: an alert opens when the quorum has confirmed the outage, within "
 			"seconds");
 	else if (slowly)
-		import_say(im, IMPORT_APPROXIMATED, field, minutes > 0 ? "alert.after" : NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, field,
+			minutes > 0 ? "alert.after" : NULL,
 			"%lld for a method that may change something: the quorum requires two checks, a minute apart%s",
 			(long long)attempts,
 			minutes > 0 ? ", and the alert waits for the rest of the time" : "");
 	else
-		import_say(im, IMPORT_APPROXIMATED, field, "alert.after",
+		import_report_field(im, IMPORT_APPROXIMATED, field, "alert.after",
 			"%lld failures, a minute apart: the quorum confirms an outage within "
 			"seconds, and the alert opens when it has lasted %lldm. Alerts about "
 			"response time and certificates do not wait",
 			(long long)attempts, (long long)minutes);
 }
 
-/* Thresholds from the timeout on can never be crossed, in Mackerel neither. */
-static void take_response_time(struct import *im, const char *field, const json_t *value)
+/* A threshold at or above the timeout can never be crossed, here or in Mackerel. */
+static void convert_response_time(struct import *im, const char *field, const json_t *value)
 {
 	const char *path = strstr(field, "Warning") ? "expect.response_time.warning"
 						    : "expect.response_time.critical";
@@ -134,85 +135,87 @@ static void take_response_time(struct import *im, const char *field, const json_
 	}
 	json_decref(limit);
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, path,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, path,
 			"a check times out after 15 s, here and in Mackerel; expected: 1 to 14999");
 }
 
-static void take_average(struct import *im, const char *field, const json_t *value)
+static void convert_average(struct import *im, const char *field, const json_t *value)
 {
 	json_int_t minutes = json_integer_value(value);
 
 	if (minutes > 1 && minutes <= 60) {
 		import_set(im, "expect.response_time.average_over",
 			json_sprintf("%lldm", (long long)minutes));
-		import_say(im, IMPORT_MAPPED, field, "expect.response_time.average_over",
+		import_report_field(im, IMPORT_MAPPED, field, "expect.response_time.average_over",
 			"each probe has its own average");
 	} else if (minutes > 60) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"each check is evaluated separately; expected: 1 to 60 minutes");
 	} else {
-		import_say(im, IMPORT_MAPPED, field, NULL, "each check is evaluated separately");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "each check is evaluated separately");
 	}
 }
 
-static void take_follow(struct import *im, const char *field, const json_t *value)
+static void convert_follow(struct import *im, const char *field, const json_t *value)
 {
 	if (import_flag(value) != 1) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "false: redirects are not followed");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "false: redirects are not followed");
 		return;
 	}
 	import_set(im, "expect.follow", json_integer(2));
 	import_set(im, "request.cookies", json_true());
-	import_say(im, IMPORT_MAPPED, field, "expect.follow",
+	import_report_field(im, IMPORT_MAPPED, field, "expect.follow",
 		"at most two redirects, with the cookies that they set, as in Mackerel");
 }
 
-static void take_headers(struct import *im, const char *field, const json_t *value)
+static void convert_headers(struct import *im, const char *field, const json_t *value)
 {
 	json_t *header;
 	size_t i;
 
 	if (json_is_array(value) && json_array_size(value) == 0)
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL,
 			"no header at all: quorate still sends Cache-Control: no-cache");
 	else if (import_is_empty(value))
-		import_say(
+		import_report_field(
 			im, IMPORT_MAPPED, field, NULL, "the usual ones, Cache-Control: no-cache");
 	else if (!json_is_array(value))
-		import_say(
+		import_report_field(
 			im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a list of names and values");
 	json_array_foreach (value, i, header)
 		import_header(
 			im, field, value_text(header, "name", ""), value_text(header, "value", ""));
 }
 
-static void take_body(struct import *im, const char *field, const json_t *value)
+static void convert_body(struct import *im, const char *field, const json_t *value)
 {
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (json_is_string(value))
 		import_body(im, field, json_string_value(value));
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a text");
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a text");
 }
 
 static const struct import_field external_fields[] = {
 	{.name = "id", .to = "external_id"},
 	{.name = "name", .to = "name"},
-	{.name = "type", .take = take_type},
+	{.name = "type", .convert = convert_type},
 	{.name = "memo", .to = "memo", .max_bytes = MEMO_MAX_BYTES},
-	{.name = "isMute", .take = take_muted},
+	{.name = "isMute", .convert = convert_muted},
 	{.name = "notificationInterval", .to = "alert.remind", .as = AS_MINUTES},
-	{.name = "method", .take = import_method},
-	{.name = "url", .take = take_url},
-	{.name = "maxCheckAttempts", .take = take_attempts},
+	{.name = "method", .convert = import_method},
+	{.name = "url", .convert = convert_url},
+	{.name = "maxCheckAttempts", .convert = convert_attempts},
 	{.name = "service", .to = "service"},
-	{.name = "responseTimeCritical", .take = take_response_time},
-	{.name = "responseTimeWarning", .take = take_response_time},
-	{.name = "responseTimeDuration", .take = take_average},
-	{.name = "requestBody", .take = take_body},
+	{.name = "responseTimeCritical", .convert = convert_response_time},
+	{.name = "responseTimeWarning", .convert = convert_response_time},
+	{.name = "responseTimeDuration", .convert = convert_average},
+	{.name = "requestBody", .convert = convert_body},
 	{.name = "containsString", .to = "expect.body_contains", .as = AS_LIST},
 	{.name = "certificationExpirationCritical",
 		.to = "expect.certificate_days.critical",
@@ -220,10 +223,10 @@ static const struct import_field external_fields[] = {
 	{.name = "certificationExpirationWarning",
 		.to = "expect.certificate_days.warning",
 		.as = AS_NUMBER},
-	{.name = "skipCertificateVerification", .take = import_insecure},
-	{.name = "followRedirect", .take = take_follow},
+	{.name = "skipCertificateVerification", .convert = import_insecure},
+	{.name = "followRedirect", .convert = convert_follow},
 	{.name = "expectedStatusCode", .to = "expect.status", .as = AS_NUMBER},
-	{.name = "headers", .take = take_headers},
+	{.name = "headers", .convert = convert_headers},
 	{.name = "dualstack", .to = "request.family"},
 	{0},
 };
@@ -242,13 +245,13 @@ static void convert_monitor(struct import *im, const json_t *written, size_t i)
 	snprintf(place, sizeof(place), "monitors[%zu]", i);
 	import_begin(im, source, value_text(source, "name", value_text(source, "type", place)));
 	if (!json_is_object(source)) {
-		import_refuse(im, place, "expected: an object");
+		import_skip(im, place, "expected: an object");
 	} else if (strcmp(value_text(source, "type", ""), "external") != 0) {
-		take_type(im, "type", json_object_get(source, "type"));
+		convert_type(im, "type", json_object_get(source, "type"));
 	} else {
 		import_fields(im, source, "", external_fields);
 		if (!import_get(im, "http"))
-			import_refuse(im, "url", "the monitor is skipped: there is no URL");
+			import_skip(im, "url", "the monitor is skipped: there is no URL");
 		import_no_certificate_days(im, "certificationExpirationWarning");
 		mackerel_label(im);
 	}
@@ -256,8 +259,8 @@ static void convert_monitor(struct import *im, const json_t *written, size_t i)
 	json_decref(source);
 }
 
-static const struct import_field root_fields[] = {IMPORT_BESIDE("monitors"),
-	IMPORT_BESIDE("notificationGroups"), IMPORT_BESIDE("downtimes"), {0}};
+static const struct import_field root_fields[] = {IMPORT_ELSEWHERE("monitors"),
+	IMPORT_ELSEWHERE("notificationGroups"), IMPORT_ELSEWHERE("downtimes"), {0}};
 
 static const char *recognize(const json_t *root)
 {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Mackerel's notification groups and downtimes, as its API answers them. A group becomes a label of
+ * Mackerel's notification groups and downtimes, as its API returns them. A group becomes a label of
  * its monitors, which a route can select. A downtime becomes a command.
  */
 #include "cli/import/mackerel_internal.h"
@@ -33,7 +33,7 @@ static void note_member(struct import *im, const char *of, const char *name)
 		json_sprintf("%s%s%s", before ? before : "", before ? ", " : "", group));
 }
 
-static void take_members(struct import *im, const char *field, const json_t *value)
+static void convert_members(struct import *im, const char *field, const json_t *value)
 {
 	bool of_monitors = strcmp(field, "monitors") == 0;
 	const json_t *member;
@@ -44,44 +44,44 @@ static void take_members(struct import *im, const char *field, const json_t *val
 		note_member(im, field, value_text(member, of_monitors ? "id" : "name", "?"));
 		alone |= json_is_true(json_object_get(member, "skipDefault"));
 	}
-	import_say(im, IMPORT_APPROXIMATED, field, "labels." LABEL,
+	import_report_field(im, IMPORT_APPROXIMATED, field, "labels." LABEL,
 		"the monitors have the names of their groups as a label, which a route can select; "
 		"see 'quorate route add'");
 	if (alone)
-		import_say(im, IMPORT_IMPOSSIBLE, "monitors.skipDefault", NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, "monitors.skipDefault", NULL,
 			"routes are not imported; a route with 'default: true' gets only the alerts that "
 			"match no other route");
 }
 
-static void take_group_name(struct import *im, const char *field, const json_t *value UNUSED)
+static void convert_group_name(struct import *im, const char *field, const json_t *value UNUSED)
 {
-	import_say(im, IMPORT_MAPPED, field, "labels." LABEL, "%s", "");
+	import_report_field(im, IMPORT_MAPPED, field, "labels." LABEL, "%s", "");
 }
 
-static void take_level(struct import *im, const char *field, const json_t *value)
+static void convert_level(struct import *im, const char *field, const json_t *value)
 {
 	if (json_is_string(value) && strcmp(json_string_value(value), "all") == 0)
-		import_say(im, IMPORT_MAPPED, field, NULL, "all");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "all");
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"routes are not imported; give the group's route 'severities: [critical]'");
 }
 
 static const struct import_field group_fields[] = {
-	{.name = "id", .take = import_needless},
+	{.name = "id", .convert = import_ignored},
 	{.name = "type",
 		.why = "routes are not imported; a route without conditions gets all alerts"},
-	{.name = "name", .take = take_group_name},
-	{.name = "notificationLevel", .take = take_level},
+	{.name = "name", .convert = convert_group_name},
+	{.name = "notificationLevel", .convert = convert_level},
 	{.name = "childNotificationGroupIds",
 		.why = "groups of channels are not imported; see 'quorate group add'"},
 	{.name = "childChannelIds", .why = IMPORT_CHANNELS},
-	{.name = "monitors", .take = take_members},
-	{.name = "services", .take = take_members},
+	{.name = "monitors", .convert = convert_members},
+	{.name = "services", .convert = convert_members},
 	{0},
 };
 
-/* Begins an object of the list NAME that is no monitor. */
+/* Begins an object that is not a monitor. WHAT is its kind, for the report. */
 static void begin(struct import *im, const json_t *source, const char *what)
 {
 	char *item = mem_printf("%s %s", what, value_text(source, "name", "?"));
@@ -205,7 +205,7 @@ static const char *convert_downtime(struct import *im, json_t *monitors)
 	}
 	import_window(im, &w);
 	if (every && !im->options.zone)
-		import_say(im, IMPORT_APPROXIMATED, "recurrence", NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, "recurrence", NULL,
 			"its days and hours are taken as those of UTC; --zone sets another time zone");
 	free(every);
 	return NULL;
@@ -213,35 +213,35 @@ static const char *convert_downtime(struct import *im, json_t *monitors)
 
 #define IN_COMMAND "in the command below"
 
-static void take_scope(struct import *im, const char *field, const json_t *value)
+static void convert_scope(struct import *im, const char *field, const json_t *value)
 {
 	bool both = !import_is_empty(json_object_get(im->source, "monitorScopes")) &&
 		    strcmp(field, "serviceScopes") == 0;
 
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (both)
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL,
 			"the window covers the named monitors, regardless of their service");
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, IN_COMMAND);
+		import_report_field(im, IMPORT_MAPPED, field, NULL, IN_COMMAND);
 }
 
 #define NO_EXCEPTIONS "a window has no exceptions: the excluded monitors are covered, too"
 
 static const struct import_field downtime_fields[] = {
-	{.name = "id", .take = import_needless},
+	{.name = "id", .convert = import_ignored},
 	{.name = "name", .fate = IMPORT_MAPPED, .note = IN_COMMAND},
 	{.name = "memo", .why = "a window has one text, its reason: the name is in it"},
 	{.name = "start", .fate = IMPORT_MAPPED, .note = IN_COMMAND},
 	{.name = "duration", .fate = IMPORT_MAPPED, .note = IN_COMMAND},
 	{.name = "recurrence", .fate = IMPORT_MAPPED, .note = IN_COMMAND},
-	{.name = "serviceScopes", .take = take_scope},
+	{.name = "serviceScopes", .convert = convert_scope},
 	{.name = "serviceExcludeScopes", .why = NO_EXCEPTIONS},
 	{.name = "roleScopes",
 		.why = "roles have hosts of Mackerel's agent, and no external monitors"},
 	{.name = "roleExcludeScopes", .why = "roles have hosts of Mackerel's agent"},
-	{.name = "monitorScopes", .take = take_scope},
+	{.name = "monitorScopes", .convert = convert_scope},
 	{.name = "monitorExcludeScopes", .why = NO_EXCEPTIONS},
 	{0},
 };
@@ -256,7 +256,8 @@ void mackerel_downtimes(struct import *im, const json_t *root)
 		json_t *monitors = imported(im, json_object_get(downtime, "monitorScopes"));
 		const char *why = convert_downtime(im, monitors);
 		if (why)
-			import_say(im, IMPORT_IMPOSSIBLE, "downtime", NULL, "no window: %s", why);
+			import_report_field(
+				im, IMPORT_IMPOSSIBLE, "downtime", NULL, "no window: %s", why);
 		else
 			import_fields(im, downtime, "", downtime_fields);
 		json_decref(monitors);

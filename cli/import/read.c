@@ -19,8 +19,8 @@
 
 #define MAX_BYTES ((size_t)IMPORT_MAX_MIB << 20)
 
-/* What the text is, if it is neither JSON nor YAML and people may take it for that. */
-static const char *foreign(const char *text)
+/* Returns an error message if TEXT is empty, XML or HTML, which users may pass by mistake; otherwise NULL. */
+static const char *wrong_format_error(const char *text)
 {
 	text += strspn(text, " \t\r\n");
 	if (strncasecmp(text, "<?xml", 5) == 0)
@@ -67,10 +67,10 @@ static json_t *parse_json(const char *name, const char *text, size_t size, FILE 
 	return NULL;
 }
 
-/* Returns the value of the whole text, a new reference, or NULL after saying what is wrong. */
+/* Returns the value of the whole text, a new reference, or NULL after printing an error. */
 static json_t *parse(const char *name, const char *text, size_t size, FILE *err)
 {
-	const char *first = text + strspn(text, " \t\r\n"), *other = foreign(text);
+	const char *first = text + strspn(text, " \t\r\n"), *other = wrong_format_error(text);
 
 	if (other) {
 		text_printf(err, "%s: %s\n", name, other);

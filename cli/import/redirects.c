@@ -44,7 +44,7 @@ static bool accepts_only_redirects(const json_t *statuses)
 	return redirect && !other;
 }
 
-void import_settle_redirects(struct import *im)
+void import_finalize_redirects(struct import *im)
 {
 	if (!import_get(im, "expect.follow"))
 		return;
@@ -55,7 +55,7 @@ void import_settle_redirects(struct import *im)
 	} else if (im->format->redirects != REDIRECTS_UNKNOWN &&
 		   !import_get(im, "expect.allow_downgrade")) {
 		import_set(im, "expect.allow_downgrade", json_true());
-		import_say(im, IMPORT_MAPPED, "redirects", "expect.allow_downgrade",
+		import_report_field(im, IMPORT_MAPPED, "redirects", "expect.allow_downgrade",
 			"a redirect from https to http is followed, too. Without this line it is a "
 			"failure");
 	}
@@ -129,7 +129,7 @@ void import_credential_host(struct import *im, const char *host)
 	import_append(im, "request.credential_hosts", json_string(host));
 }
 
-void import_settle_credential_hosts(struct import *im)
+void import_finalize_credential_hosts(struct import *im)
 {
 	struct sent sent = sent_by_monitor(im);
 	char host[URL_HOST_SIZE], name[DOMAIN_SIZE];
@@ -142,7 +142,7 @@ void import_settle_credential_hosts(struct import *im)
 			      : NULL;
 	if (usual)
 		import_credential_host(im, usual);
-	import_say(im, IMPORT_APPROXIMATED, "redirects", "request.credential_hosts",
+	import_report_field(im, IMPORT_APPROXIMATED, "redirects", "request.credential_hosts",
 		"after a redirect, only the target's origin and the hosts in this list get headers "
 		"and credentials. Add any other host that needs them");
 	free(usual);

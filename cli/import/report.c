@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The report: what became of each field. Thousands of monitors have few different sentences, so
- * equal ones are kept once, with the names of their monitors.
+ * The report: the outcome of each field. Thousands of monitors have few different messages, so
+ * equal ones are stored once, with the names of their monitors.
  */
 #include "cli/import/import_internal.h"
 
@@ -22,7 +22,7 @@ struct group {
 struct import_report {
 	struct group *group;
 	size_t n, room;
-	json_t *index; /* of each group by all that makes it different */
+	json_t *index; /* the position of each group, keyed by its fate, field, option and message */
 };
 
 struct import_report *import_report_new(void)

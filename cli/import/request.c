@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* URLs, headers, bodies and log-ins of HTTP requests, with their credentials taken out. */
+/* URLs, headers, bodies and log-ins of HTTP requests, with their credentials extracted. */
 #include "cli/import/import_internal.h"
 
 #include "proto/base/dump.h"
@@ -46,7 +46,7 @@ static void login_by_header(
 	free(value);
 }
 
-/* Whether USER can stand in request.auth: a short line without a colon that is no key itself. */
+/* Whether USER can be used in request.auth: a short line without a colon that is no key itself. */
 static bool is_user(const char *user)
 {
 	return *user && strlen(user) <= AUTH_USER_MAX_BYTES && !strchr(user, ':') &&
@@ -59,11 +59,12 @@ void import_login(struct import *im, const char *field, const char *user, const 
 	json_t *secret = NULL;
 
 	if (!*user && !*password) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 		return;
 	}
 	if (has_login(im)) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "there is another login already");
+		import_report_field(
+			im, IMPORT_IMPOSSIBLE, field, NULL, "there is another login already");
 		return;
 	}
 	if (is_user(user) && utf8_is_text(password, strlen(password)))
@@ -95,8 +96,8 @@ char *import_unescaped(const char *text, size_t n)
 	return out;
 }
 
-/* Takes "user:password@", the N bytes at TEXT, out of a URL. */
-static void take_userinfo(struct import *im, const char *field, const char *text, size_t n)
+/* Converts "user:password@" of a URL, the N bytes at TEXT, to a login. */
+static void convert_userinfo(struct import *im, const char *field, const char *text, size_t n)
 {
 	const char *colon = memchr(text, ':', n);
 	size_t user_bytes = colon ? (size_t)(colon - text) : n;
@@ -108,8 +109,7 @@ static void take_userinfo(struct import *im, const char *field, const char *text
 	free(password);
 }
 
-/* Copies the parameters of a URL, which end at END, and puts words in place of those that are
- * credentials. Returns the end of what was written, and in *HIDDEN the name of such a parameter; the
+/* Copies the parameters of a URL, which end at END, and replaces credentials with a placeholder. Returns the end of what was written, and in *HIDDEN the name of such a parameter; the
  * caller frees it. */
 static char *copy_query(char *to, const char *query, const char *end, char **hidden)
 {
@@ -136,8 +136,8 @@ static char *copy_query(char *to, const char *query, const char *end, char **hid
 	return to;
 }
 
-/* Room for a copy of TEXT with other words in place of its credentials. */
-static char *room_for(const char *text)
+/* Allocates a buffer for a copy of TEXT with placeholders for its credentials. */
+static char *alloc_for_copy(const char *text)
 {
 	size_t n = 1;
 
@@ -148,7 +148,7 @@ static char *room_for(const char *text)
 
 char *import_without_keys(const char *text)
 {
-	char *out = room_for(text), *to = out, *hidden = NULL;
+	char *out = alloc_for_copy(text), *to = out, *hidden = NULL;
 
 	for (const char *host; (host = url_find_authority(text, SIZE_MAX));) {
 		const char *end = host + strcspn(host, " \t\r\n\"'<>");
@@ -181,10 +181,10 @@ void import_url_of(struct import *im, const char *field, const char *type, const
 	const char *at = memrchr(host, '@', host_bytes), *query;
 	char *clean, *to, *hidden = NULL;
 
-	to = clean = room_for(url);
+	to = clean = alloc_for_copy(url);
 	to = mempcpy(to, url, (size_t)(host - url));
 	if (at) {
-		take_userinfo(im, field, host, (size_t)(at - host));
+		convert_userinfo(im, field, host, (size_t)(at - host));
 		host = at + 1;
 	}
 	query = host + strcspn(host, "?#");
@@ -194,7 +194,7 @@ void import_url_of(struct import *im, const char *field, const char *type, const
 	import_map(im, field, type, json_string(clean));
 	if (hidden) {
 		import_set(im, "enabled", json_false());
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"the parameter '%s' is a credential, and a URL cannot name a secret. The "
 			"monitor is paused (enabled: false), with " IN_PLACE_OF_KEY
 			" in its URL: send the key "
@@ -229,7 +229,7 @@ void import_no_certificate_days(struct import *im, const char *field)
 	if (!import_may_use_tls(im) || import_get(im, "expect.certificate_days"))
 		return;
 	import_set(im, "expect.certificate_days", json_object());
-	import_say(im, IMPORT_MAPPED, field, "expect.certificate_days",
+	import_report_field(im, IMPORT_MAPPED, field, "expect.certificate_days",
 		"not set: {}, no alert before a certificate expires. Without this line quorate warns 21 and 7 days before");
 }
 
@@ -238,7 +238,8 @@ void import_insecure(struct import *im, const char *field, const json_t *value)
 	if (import_flag(value) == 1)
 		import_map(im, field, "request.verify", json_false());
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "false: certificates are verified");
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "false: certificates are verified");
 }
 
 /* ---- method, headers and body */
@@ -252,7 +253,7 @@ void import_method(struct import *im, const char *field, const json_t *value)
 		method[n++] = (char)toupper((unsigned char)*c);
 	method[n] = '\0';
 	if (n == 0 || strcmp(method, "GET") == 0)
-		import_say(im, IMPORT_MAPPED, field, NULL, "GET, as without the option");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "GET, as without the option");
 	else
 		import_map(im, field, "request.method", json_string(method));
 }
@@ -304,25 +305,25 @@ void import_header(struct import *im, const char *field, const char *name, const
 		problem = "there is another login already";
 
 	if (problem) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "%s: %s", name, problem);
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL, "%s: %s", name, problem);
 		return;
 	}
 	to = is_secret_header(name, value) ? import_secret(im, name, value) : json_string(value);
 	if (!to) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"%s: a credential, which can be a secret of %d to %d bytes only", name,
 			SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
 		return;
 	}
 	if (im->steps && !json_is_string(to) && strstr(value, "{{"))
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"%s: a credential, and saved values are not put into a secret", name);
 	if (!headers) {
 		headers = json_object();
 		import_set(im, "request.headers", headers);
 	}
 	json_object_set_new(headers, name, to);
-	import_say(im, IMPORT_MAPPED, field, "request.headers", "%s", "");
+	import_report_field(im, IMPORT_MAPPED, field, "request.headers", "%s", "");
 }
 
 void import_default_header(
@@ -338,9 +339,10 @@ void import_headers(struct import *im, const char *field, const json_t *value)
 	json_t *text;
 
 	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (!json_is_object(value))
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: names and their values");
+		import_report_field(
+			im, IMPORT_IMPOSSIBLE, field, NULL, "expected: names and their values");
 	json_object_foreach ((json_t *)(uintptr_t)value, name, text) {
 		char *words = json_is_string(text) ? NULL
 			      : json_is_null(text) ? mem_strdup("")
@@ -358,7 +360,7 @@ void import_body(struct import *im, const char *field, const char *body)
 	if (to)
 		import_map(im, field, "request.body", to);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"the body has a credential, and a secret has %d to %d bytes",
 			SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
 }

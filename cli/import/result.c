@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * What an import gives: files of monitors that `quorate apply` can read, and the report. The monitors
- * are divided when one file, or the request that comes of it, would be larger than is accepted.
+ * The output of an import: monitor files that `quorate apply` can read, and the report. The
+ * monitors are split if one file, or the resulting request, would exceed a limit.
  */
 #include "cli/import/import_internal.h"
 

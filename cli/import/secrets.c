@@ -13,10 +13,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A name may have 64 bytes, with the number behind it. */
+/* A name may have 64 bytes, with the number after it. */
 #define PART_MAX   56
 #define NUMBER_MAX 8
-#define LONG_BYTES 12 /* no word or number that people would choose */
+#define LONG_BYTES 12 /* longer than an ordinary word or number */
 
 /* ---- what looks like a credential */
 

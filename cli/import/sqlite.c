@@ -24,7 +24,7 @@ bool import_is_sqlite(const char *path)
 	static const char magic[] = "SQLite format 3";
 	char head[sizeof(magic)];
 	struct stat st;
-	/* Reading from a pipe would take the bytes away from the reader of texts. */
+	/* Reading from a pipe would consume bytes that the text parser needs. */
 	FILE *in = stat(path, &st) == 0 && S_ISREG(st.st_mode) ? fopen(path, "re") : NULL;
 	bool is = in && fread(head, sizeof(head), 1, in) == 1 &&
 		  memcmp(head, magic, sizeof(head)) == 0;

@@ -56,39 +56,39 @@ static void convert_checks(struct import *im, const char *host, const json_t *of
 
 /* ---- fields of a host */
 
-static void take_templates(struct import *im, const char *field, const json_t *value UNUSED)
+static void convert_templates(struct import *im, const char *field, const json_t *value UNUSED)
 {
 	size_t missing;
 
 	json_decref(templates_of(im, im->source, &missing));
 	if (missing == 0)
-		import_say(im, IMPORT_MAPPED, field, NULL,
+		import_report_field(im, IMPORT_MAPPED, field, NULL,
 			"the checks of its templates are the host's");
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"templates that are in none of the files: %zu. Export them as YAML, and "
 			"name that file, too",
 			missing);
 }
 
 static const struct import_field host_fields[] = {
-	IMPORT_BESIDE("host"),
-	IMPORT_BESIDE("name"),
-	IMPORT_BESIDE("interfaces"),
-	IMPORT_BESIDE("macros"),
-	{.name = "templates", .take = take_templates},
-	IMPORT_BESIDE("items"),
-	IMPORT_BESIDE("httptests"),
-	IMPORT_BESIDE("status"),
+	IMPORT_ELSEWHERE("host"),
+	IMPORT_ELSEWHERE("name"),
+	IMPORT_ELSEWHERE("interfaces"),
+	IMPORT_ELSEWHERE("macros"),
+	{.name = "templates", .convert = convert_templates},
+	IMPORT_ELSEWHERE("items"),
+	IMPORT_ELSEWHERE("httptests"),
+	IMPORT_ELSEWHERE("status"),
 	{.name = "discovery_rules",
 		.why = "monitors are defined in files, which a program can generate"},
 	{.name = "proxy", .why = "regions determine where a monitor is checked from"},
-	IMPORT_NEEDLESS("description"),
-	IMPORT_NEEDLESS("groups"),
-	IMPORT_NEEDLESS("tags"),
-	IMPORT_NEEDLESS("inventory_mode"),
-	IMPORT_NEEDLESS("inventory"),
-	IMPORT_NEEDLESS("valuemaps"),
+	IMPORT_IGNORED("description"),
+	IMPORT_IGNORED("groups"),
+	IMPORT_IGNORED("tags"),
+	IMPORT_IGNORED("inventory_mode"),
+	IMPORT_IGNORED("inventory"),
+	IMPORT_IGNORED("valuemaps"),
 	{0},
 };
 
@@ -120,17 +120,17 @@ static void convert_host(struct import *im, const json_t *host, json_t *used)
 /* ---- the whole file */
 
 static const struct import_field root_fields[] = {
-	IMPORT_NEEDLESS("version"),
-	IMPORT_NEEDLESS("date"),
-	IMPORT_NEEDLESS("groups"),
-	IMPORT_NEEDLESS("host_groups"),
-	IMPORT_NEEDLESS("template_groups"),
-	IMPORT_NEEDLESS("graphs"),
-	IMPORT_NEEDLESS("images"),
-	IMPORT_NEEDLESS("maps"),
-	IMPORT_NEEDLESS("dashboards"),
-	IMPORT_BESIDE("hosts"),
-	IMPORT_BESIDE("templates"),
+	IMPORT_IGNORED("version"),
+	IMPORT_IGNORED("date"),
+	IMPORT_IGNORED("groups"),
+	IMPORT_IGNORED("host_groups"),
+	IMPORT_IGNORED("template_groups"),
+	IMPORT_IGNORED("graphs"),
+	IMPORT_IGNORED("images"),
+	IMPORT_IGNORED("maps"),
+	IMPORT_IGNORED("dashboards"),
+	IMPORT_ELSEWHERE("hosts"),
+	IMPORT_ELSEWHERE("templates"),
 	{.name = "triggers",
 		.why = "an alert opens when the quorum votes down; thresholds are in expect"},
 	{.name = "media_types", .why = IMPORT_CHANNELS},
@@ -149,7 +149,7 @@ static void report_template(struct import *im, const json_t *template, const jso
 
 	import_begin(im, template, name);
 	if (!json_object_get(used, name))
-		import_say(im, IMPORT_IMPOSSIBLE, "templates", NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, "templates", NULL,
 			"no host in these files uses this template: export hosts, too");
 	import_end_other(im);
 }

@@ -55,7 +55,7 @@ static bool make_ping(struct import *im, const json_t *items, const json_t *item
 	const char *key = value_text(item, "key", "");
 	char *host = pinged_host(im, item), *packets = parameter(im, key, 1),
 	     *gap = parameter(im, key, 2), *size = parameter(im, key, 3),
-	     *patience = parameter(im, key, 4);
+	     *packet_timeout = parameter(im, key, 4);
 	bool first = true, passed = false;
 	const json_t *other;
 	size_t i;
@@ -72,25 +72,25 @@ static bool make_ping(struct import *im, const json_t *items, const json_t *item
 		}
 		free(its);
 	}
-	import_say(im, IMPORT_MAPPED, first ? "key" : "key: icmpping...", first ? "ping" : NULL,
-		"%s",
+	import_report_field(im, IMPORT_MAPPED, first ? "key" : "key: icmpping...",
+		first ? "ping" : NULL, "%s",
 		first ? ""
 		      : "the host's other ping monitor measures it, too, and has its triggers");
 	set_number(im, "request.packets", packets, "");
 	set_number(im, "request.packet_interval", gap, "ms");
 	set_number(im, "request.size", size, "");
-	if (*patience)
-		import_say(im, IMPORT_IMPOSSIBLE, "key: icmpping", NULL,
+	if (*packet_timeout)
+		import_report_field(im, IMPORT_IMPOSSIBLE, "key: icmpping", NULL,
 			"a packet has no timeout of its own; expect.rtt has thresholds");
 	free(host);
 	free(packets);
 	free(gap);
 	free(size);
-	free(patience);
+	free(packet_timeout);
 	return first;
 }
 
-/* ---- services: their ports, and the greetings that Zabbix looks at */
+/* ---- services: their ports, and the greetings that Zabbix checks */
 
 static const struct {
 	const char *name;
@@ -123,7 +123,7 @@ static void make_service(struct import *im, const char *key)
 	while (i < ARRAY_LEN(services) && strcmp(name, services[i].name) != 0)
 		i++;
 	if (i == ARRAY_LEN(services)) {
-		import_refuse(im, "key", "the monitor is skipped: this service is not supported");
+		import_skip(im, "key", "the monitor is skipped: this service is not supported");
 	} else {
 		char *address = mem_printf(strchr(host, ':') ? "[%s]:%ld" : "%s:%ld", host,
 			*port ? strtol(port, NULL, 10) : services[i].port);
@@ -136,10 +136,10 @@ static void make_service(struct import *im, const char *key)
 			import_set(im, "request.dialogue",
 				json_pack("[{s:s}]", "expect_regex", services[i].greeting));
 		if (services[i].more)
-			import_say(im, IMPORT_APPROXIMATED, "key", "tcp",
+			import_report_field(im, IMPORT_APPROXIMATED, "key", "tcp",
 				"only the port is checked; Zabbix also %s", services[i].more);
 		if (import_get(im, "ntp"))
-			import_say(im, IMPORT_APPROXIMATED, "key", "ntp",
+			import_report_field(im, IMPORT_APPROXIMATED, "key", "ntp",
 				"the server must also have the right time: expect.clock_offset");
 		zabbix_triggers(im, im->source);
 		free(address);
@@ -152,38 +152,38 @@ static void make_service(struct import *im, const char *key)
 
 /* ---- fields of an item */
 
-static void take_timeout(struct import *im, const char *field, const json_t *value)
+static void convert_timeout(struct import *im, const char *field, const json_t *value)
 {
 	int64_t ms = zabbix_duration_ms(im, value_text(value, "", ""));
 
 	if (ms > 0 && !import_get(im, "ping"))
 		import_map(im, field, "timeout", json_sprintf("%llds", (long long)ms / 1000));
 	else
-		import_needless(im, field, value);
+		import_ignored(im, field, value);
 }
 
 static const struct import_field fields[] = {
-	IMPORT_BESIDE("name"),
-	IMPORT_BESIDE("type"),
-	IMPORT_BESIDE("key"),
-	{.name = "delay", .take = zabbix_delay},
-	{.name = "status", .take = zabbix_status},
+	IMPORT_ELSEWHERE("name"),
+	IMPORT_ELSEWHERE("type"),
+	IMPORT_ELSEWHERE("key"),
+	{.name = "delay", .convert = zabbix_delay},
+	{.name = "status", .convert = zabbix_status},
 	{.name = "description", .to = "memo"},
-	IMPORT_BESIDE("triggers"),
+	IMPORT_ELSEWHERE("triggers"),
 	{.name = "preprocessing", .why = "a check has a result, not a value for calculations"},
 	{.name = "username", .why = "simple checks of TCP and ping have no login"},
 	{.name = "password", .why = "simple checks of TCP and ping have no login"},
-	IMPORT_NEEDLESS("uuid"),
-	IMPORT_NEEDLESS("history"),
-	IMPORT_NEEDLESS("trends"),
-	IMPORT_NEEDLESS("value_type"),
-	IMPORT_NEEDLESS("units"),
-	IMPORT_NEEDLESS("valuemap"),
-	IMPORT_NEEDLESS("tags"),
-	IMPORT_BESIDE("interface_ref"),
-	IMPORT_NEEDLESS("inventory_link"),
-	{.name = "timeout", .take = take_timeout},
-	IMPORT_NEEDLESS("applications"),
+	IMPORT_IGNORED("uuid"),
+	IMPORT_IGNORED("history"),
+	IMPORT_IGNORED("trends"),
+	IMPORT_IGNORED("value_type"),
+	IMPORT_IGNORED("units"),
+	IMPORT_IGNORED("valuemap"),
+	IMPORT_IGNORED("tags"),
+	IMPORT_ELSEWHERE("interface_ref"),
+	IMPORT_IGNORED("inventory_link"),
+	{.name = "timeout", .convert = convert_timeout},
+	IMPORT_IGNORED("applications"),
 	{0},
 };
 
@@ -204,7 +204,7 @@ void zabbix_item(struct import *im, const char *host, const json_t *items, const
 		zabbix_http_agent(im, rest);
 		zabbix_triggers(im, item);
 	} else if (strcmp(type, "SIMPLE") != 0 && strcmp(type, "3") != 0) {
-		import_refuse(im, field,
+		import_skip(im, field,
 			"it reads a metric. quorate checks what can be reached from outside");
 	} else if (strncmp(key, "icmpping", 8) == 0) {
 		again = !make_ping(im, items, item);
@@ -212,7 +212,7 @@ void zabbix_item(struct import *im, const char *host, const json_t *items, const
 		   strncmp(key, "net.udp.service", 15) == 0) {
 		make_service(im, key);
 	} else {
-		import_refuse(im, "items.key",
+		import_skip(im, "items.key",
 			"accepted: icmpping, net.tcp.service, net.udp.service, and those that belong to them");
 	}
 	if (!im->refused && !again)

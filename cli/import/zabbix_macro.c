@@ -95,11 +95,11 @@ char *zabbix_expand(struct import *im, const char *text)
 void zabbix_report_macros(struct import *im)
 {
 	if (json_object_get(im->notes, MISSING))
-		import_say(im, IMPORT_IMPOSSIBLE, "{$...}", NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, "{$...}", NULL,
 			"macros that have no value in these files (global and secret ones) stay as "
 			"they are written");
 	if (json_object_get(im->notes, ESCAPED))
-		import_say(im, IMPORT_APPROXIMATED, "urlencode()", NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, "urlencode()", NULL,
 			"a fixed value is inserted without escaping");
 	json_object_del(im->notes, MISSING);
 	json_object_del(im->notes, ESCAPED);
@@ -147,10 +147,10 @@ void zabbix_delay(struct import *im, const char *field, const json_t *value)
 
 	if (ms > 0) {
 		import_set(im, "interval", json_string(duration_format(ms, text)));
-		import_say(im, flexible ? IMPORT_APPROXIMATED : IMPORT_MAPPED, field, "interval",
-			"%s", flexible ? "one interval for all days and hours" : "");
+		import_report_field(im, flexible ? IMPORT_APPROXIMATED : IMPORT_MAPPED, field,
+			"interval", "%s", flexible ? "one interval for all days and hours" : "");
 	} else {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"the default of 60s applies; accepted: a duration above 0");
 	}
 	free(delay);
@@ -161,5 +161,5 @@ void zabbix_status(struct import *im, const char *field, const json_t *value UNU
 	if (zabbix_is_disabled(im->source))
 		import_map(im, field, "enabled", json_false());
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "it is checked");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "it is checked");
 }

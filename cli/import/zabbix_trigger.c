@@ -49,7 +49,7 @@ static bool fires(const struct trigger *t, double value)
 }
 
 /* How long the problem must last, in milliseconds. */
-static int64_t patience_ms(struct import *im, const struct trigger *t, const json_t *item)
+static int64_t required_duration_ms(struct import *im, const struct trigger *t, const json_t *item)
 {
 	long checks = t->window[0] == '#' ? strtol(t->window + 1, NULL, 10) : 0;
 	int64_t delay_ms = zabbix_duration_ms(im, value_text(item, "delay", "1m"));
@@ -62,32 +62,32 @@ static int64_t patience_ms(struct import *im, const struct trigger *t, const jso
 }
 
 /* The item is 1 if the target responds, and 0 if it does not. */
-static bool take_state(struct import *im, const struct trigger *t, const json_t *item)
+static bool convert_state(struct import *im, const struct trigger *t, const json_t *item)
 {
-	int64_t after_ms = patience_ms(im, t, item);
+	int64_t after_ms = required_duration_ms(im, t, item);
 	char text[DURATION_TEXT_SIZE];
 
 	if (fires(t, 0) == fires(t, 1))
 		return false;
 	if (fires(t, 1) && !import_get(im, "tcp"))
-		import_refuse(im, FIELD,
+		import_skip(im, FIELD,
 			"the monitor is skipped: only a TCP port can be expected to be unreachable (expect.port: closed)");
 	if (fires(t, 1)) {
-		json_decref(import_take(im, "request.dialogue"));
+		json_decref(import_remove(im, "request.dialogue"));
 		import_map(im, FIELD, "expect.port", json_string("closed"));
 	}
 	if (after_ms > 0) {
 		import_set(im, "alert.after", json_string(duration_format(after_ms, text)));
-		import_say(im, IMPORT_APPROXIMATED, FIELD, "alert.after",
+		import_report_field(im, IMPORT_APPROXIMATED, FIELD, "alert.after",
 			"the alert opens when the outage has lasted as long as the trigger's period");
 	} else {
-		import_say(im, IMPORT_MAPPED, FIELD, NULL,
+		import_report_field(im, IMPORT_MAPPED, FIELD, NULL,
 			"an alert opens when the quorum votes down");
 	}
 	return true;
 }
 
-static bool take_threshold(struct import *im, const struct trigger *t, const char *option)
+static bool convert_threshold(struct import *im, const struct trigger *t, const char *option)
 {
 	char *path = mem_printf("%s.%s", option, t->critical ? "critical" : "warning");
 	bool possible = t->operator[0] == '>' && !import_get(im, path);
@@ -96,14 +96,14 @@ static bool take_threshold(struct import *im, const struct trigger *t, const cha
 		import_set(im, path,
 			text_same(option, "expect.loss") ? json_sprintf("%g%%", t->bound)
 							 : json_sprintf("%.0fms", t->bound * 1000));
-		import_say(im, IMPORT_APPROXIMATED, FIELD, path,
+		import_report_field(im, IMPORT_APPROXIMATED, FIELD, path,
 			"each check is evaluated, without the trigger's period; the quorum confirms it");
 	}
 	free(path);
 	return possible;
 }
 
-static bool take_trigger(struct import *im, const json_t *item, const json_t *trigger)
+static bool convert_trigger(struct import *im, const json_t *item, const json_t *trigger)
 {
 	const char *key = value_text(item, "key", ""),
 		   *priority = value_text(trigger, "priority", "");
@@ -124,11 +124,11 @@ static bool take_trigger(struct import *im, const json_t *item, const json_t *tr
 	if (!simple || json_object_get(item, "url"))
 		return false;
 	if (loss)
-		return take_threshold(im, &t, "expect.loss");
+		return convert_threshold(im, &t, "expect.loss");
 	if (strncmp(key, "icmppingsec", 11) == 0)
-		return take_threshold(im, &t, "expect.rtt");
-	return perf && t.bound > 0 ? take_threshold(im, &t, "expect.response_time")
-				   : take_state(im, &t, item);
+		return convert_threshold(im, &t, "expect.rtt");
+	return perf && t.bound > 0 ? convert_threshold(im, &t, "expect.response_time")
+				   : convert_state(im, &t, item);
 }
 
 void zabbix_triggers(struct import *im, const json_t *item)
@@ -137,7 +137,7 @@ void zabbix_triggers(struct import *im, const json_t *item)
 	size_t i;
 
 	json_array_foreach (json_object_get(item, "triggers"), i, trigger)
-		if (!zabbix_is_disabled(trigger) && !take_trigger(im, item, trigger))
-			import_say(im, IMPORT_IMPOSSIBLE, FIELD, NULL,
+		if (!zabbix_is_disabled(trigger) && !convert_trigger(im, item, trigger))
+			import_report_field(im, IMPORT_IMPOSSIBLE, FIELD, NULL,
 				"a trigger is skipped; accepted: last, min, max or avg of a simple check, compared with a number");
 }

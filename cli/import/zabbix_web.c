@@ -45,7 +45,7 @@ static void set_variables(struct import *im, const char *field, const json_t *va
 		else if (place)
 			import_append(im, "expect.json", json_pack("{s:s}", "pointer", place));
 		else if (json || strncmp(written, "xmlxpath:", 9) == 0)
-			import_refuse(im, field,
+			import_skip(im, field,
 				"the monitor is skipped; accepted: a text, regex:, or jsonpath: with names and indexes");
 		json_object_set_new(im->notes, name,
 			place ? json_sprintf("{{%s}}", saved) : json_string(value));
@@ -57,7 +57,7 @@ static void set_variables(struct import *im, const char *field, const json_t *va
 
 /* ---- names and values: query_fields, and posts of a form */
 
-/* Adds TEXT as it stands in a URL. The place of a saved value stays. */
+/* Appends TEXT with percent-encoding. The braces of a saved value's placeholder are kept. */
 static void add_escaped(char **out, const char *text)
 {
 	char *escaped = mem_alloc(3 * strlen(text) + 1), *to = escaped;
@@ -92,7 +92,7 @@ static char *form_of(struct import *im, const json_t *pairs)
 
 /* ---- fields of a step */
 
-static void take_url(struct import *im, const char *field, const json_t *value)
+static void convert_url(struct import *im, const char *field, const json_t *value)
 {
 	char *url = zabbix_expand(im, json_string_value(value) ? json_string_value(value) : ""),
 	     *query = form_of(im, json_object_get(im->source, "query_fields")),
@@ -108,7 +108,7 @@ static void take_url(struct import *im, const char *field, const json_t *value)
 	free(whole);
 }
 
-static void take_form(struct import *im, const char *field, const json_t *pairs)
+static void convert_form(struct import *im, const char *field, const json_t *pairs)
 {
 	const json_t *pair;
 	size_t i;
@@ -122,15 +122,15 @@ static void take_form(struct import *im, const char *field, const json_t *pairs)
 	}
 }
 
-static void take_posts(struct import *im, const char *field, const json_t *value)
+static void convert_posts(struct import *im, const char *field, const json_t *value)
 {
 	char *body = json_is_array(value) ? form_of(im, value)
 					  : zabbix_expand(im, value_text(value, "", ""));
 
 	if (!*body)
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (im->steps && json_is_array(value))
-		take_form(im, field, value);
+		convert_form(im, field, value);
 	else
 		(im->steps ? import_step_body : import_body)(im, field, body);
 	if (*body)
@@ -138,7 +138,7 @@ static void take_posts(struct import *im, const char *field, const json_t *value
 	free(body);
 }
 
-static void take_headers(struct import *im, const char *field, const json_t *value)
+static void convert_headers(struct import *im, const char *field, const json_t *value)
 {
 	const json_t *header;
 	size_t i;
@@ -149,10 +149,10 @@ static void take_headers(struct import *im, const char *field, const json_t *val
 		free(text);
 	}
 	if (json_array_size(value) == 0)
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 }
 
-static void take_codes(struct import *im, const char *field, const json_t *value)
+static void convert_codes(struct import *im, const char *field, const json_t *value)
 {
 	char *all = zabbix_expand(im, value_text(value, "", ""));
 	const char *codes = all + strspn(all, ", ");
@@ -168,7 +168,7 @@ static void take_codes(struct import *im, const char *field, const json_t *value
 		return;
 	}
 	json_decref(list);
-	import_say(im, IMPORT_MAPPED, field, NULL, "empty: any status");
+	import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: any status");
 }
 
 static const char *mode_of(const json_t *step)
@@ -179,63 +179,64 @@ static const char *mode_of(const json_t *step)
 }
 
 /* In Zabbix, ^ and $ match at each line. */
-static void take_required(struct import *im, const char *field, const json_t *value)
+static void convert_required(struct import *im, const char *field, const json_t *value)
 {
 	char *regex = zabbix_expand(im, value_text(value, "", ""));
 
 	if (!*regex) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	} else if (text_same(mode_of(im->source), "HEADERS")) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"the headers are not searched as one text; expect.headers evaluates individual ones");
 	} else {
 		import_append(im, "expect.body_regex",
 			json_sprintf("%s%s", strpbrk(regex, "^$") ? "(?m)" : "", regex));
-		import_say(im, IMPORT_MAPPED, field, "expect.body_regex", "%s", "");
+		import_report_field(im, IMPORT_MAPPED, field, "expect.body_regex", "%s", "");
 	}
 	free(regex);
 }
 
-static void take_mode(struct import *im, const char *field, const json_t *value UNUSED)
+static void convert_mode(struct import *im, const char *field, const json_t *value UNUSED)
 {
 	if (text_same(mode_of(im->source), "HEADERS"))
 		import_map(im, field, "request.method", json_string("HEAD"));
 	else if (text_same(mode_of(im->source), "BOTH"))
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, field, NULL,
 			"only the body is searched, and not the headers");
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "the body is read");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "the body is read");
 }
 
 static const struct import_field step_fields[] = {
-	IMPORT_BESIDE("name"),
-	{.name = "url", .take = take_url},
-	IMPORT_BESIDE("query_fields"),
-	{.name = "posts", .take = take_posts},
-	IMPORT_BESIDE("variables"),
-	{.name = "headers", .take = take_headers},
-	IMPORT_BESIDE("follow_redirects"),
-	{.name = "retrieve_mode", .take = take_mode},
-	IMPORT_BESIDE("timeout"),
-	{.name = "required", .take = take_required},
-	{.name = "status_codes", .take = take_codes},
+	IMPORT_ELSEWHERE("name"),
+	{.name = "url", .convert = convert_url},
+	IMPORT_ELSEWHERE("query_fields"),
+	{.name = "posts", .convert = convert_posts},
+	IMPORT_ELSEWHERE("variables"),
+	{.name = "headers", .convert = convert_headers},
+	IMPORT_ELSEWHERE("follow_redirects"),
+	{.name = "retrieve_mode", .convert = convert_mode},
+	IMPORT_ELSEWHERE("timeout"),
+	{.name = "required", .convert = convert_required},
+	{.name = "status_codes", .convert = convert_codes},
 	{0},
 };
 
 /* ---- fields of the scenario */
 
-static void take_agent(struct import *im, const char *field, const json_t *value)
+static void convert_agent(struct import *im, const char *field, const json_t *value)
 {
 	char *agent = zabbix_expand(im, value_text(value, "", ""));
 
 	if (*agent && strcmp(agent, "Zabbix") != 0)
 		import_header(im, field, "User-Agent", agent);
 	else
-		import_say(im, IMPORT_APPROXIMATED, field, NULL, "quorate has its own name");
+		import_report_field(
+			im, IMPORT_APPROXIMATED, field, NULL, "quorate has its own name");
 	free(agent);
 }
 
-static void take_login(struct import *im, const char *field, const json_t *value)
+static void convert_login(struct import *im, const char *field, const json_t *value)
 {
 	const char *scheme = value_text(value, "", "NONE");
 	bool digest = text_same(scheme, "DIGEST"),
@@ -247,7 +248,7 @@ static void take_login(struct import *im, const char *field, const json_t *value
 	json_t *secret = digest ? import_secret(im, "password", password) : NULL;
 
 	if (text_same(scheme, "NONE") || text_same(scheme, "0"))
-		import_say(im, IMPORT_MAPPED, field, NULL, "none");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "none");
 	else if (text_same(scheme, "BASIC") || text_same(scheme, "1"))
 		import_login(im, field, user, password);
 	else if (secret)
@@ -255,13 +256,13 @@ static void take_login(struct import *im, const char *field, const json_t *value
 			json_pack("{s:s, s:s, s:o}", "scheme", "digest", "user", user, "password",
 				secret));
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"accepted: BASIC, and DIGEST with a password that can be a secret");
 	free(user);
 	free(password);
 }
 
-static void take_proxy(struct import *im, const char *field, const json_t *value)
+static void convert_proxy(struct import *im, const char *field, const json_t *value)
 {
 	char *url = zabbix_expand(im, value_text(value, "", ""));
 
@@ -269,7 +270,7 @@ static void take_proxy(struct import *im, const char *field, const json_t *value
 	free(url);
 }
 
-static void take_certificate(struct import *im, const char *field, const json_t *value)
+static void convert_certificate(struct import *im, const char *field, const json_t *value)
 {
 	char *certificate = zabbix_expand(im, value_text(value, "", "")),
 	     *key = zabbix_expand(im, value_text(im->source, "ssl_key_file", ""));
@@ -277,44 +278,45 @@ static void take_certificate(struct import *im, const char *field, const json_t 
 	if (*certificate)
 		import_certificate_files(im, field, certificate, key);
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	free(certificate);
 	free(key);
 }
 
 #define CONNECTION_FIELDS                                                                          \
-	{.name = "http_proxy", .take = take_proxy}, IMPORT_BESIDE("verify_peer"),                  \
-		IMPORT_BESIDE("verify_host"), {.name = "ssl_cert_file", .take = take_certificate}, \
-		IMPORT_BESIDE("ssl_key_file"),                                                     \
+	{.name = "http_proxy", .convert = convert_proxy}, IMPORT_ELSEWHERE("verify_peer"),         \
+		IMPORT_ELSEWHERE("verify_host"),                                                   \
+		{.name = "ssl_cert_file", .convert = convert_certificate},                         \
+		IMPORT_ELSEWHERE("ssl_key_file"),                                                  \
 	{                                                                                          \
 		.name = "ssl_key_password",                                                        \
 		.why = "the secret needs the key without its password: openssl pkey -in FILE"      \
 	}
 
 static const struct import_field scenario_fields[] = {
-	IMPORT_NEEDLESS("uuid"),
-	IMPORT_NEEDLESS("application"),
-	IMPORT_NEEDLESS("tags"),
-	IMPORT_BESIDE("name"),
-	{.name = "delay", .take = zabbix_delay},
+	IMPORT_IGNORED("uuid"),
+	IMPORT_IGNORED("application"),
+	IMPORT_IGNORED("tags"),
+	IMPORT_ELSEWHERE("name"),
+	{.name = "delay", .convert = zabbix_delay},
 	{.name = "attempts",
 		.fate = IMPORT_MAPPED,
 		.note = "Zabbix retries immediately; here several regions confirm an outage within seconds"},
-	{.name = "agent", .take = take_agent},
-	IMPORT_BESIDE("variables"),
-	IMPORT_BESIDE("headers"),
-	{.name = "status", .take = zabbix_status},
-	{.name = "authentication", .take = take_login},
-	IMPORT_BESIDE("http_user"),
-	IMPORT_BESIDE("http_password"),
-	IMPORT_BESIDE("steps"),
+	{.name = "agent", .convert = convert_agent},
+	IMPORT_ELSEWHERE("variables"),
+	IMPORT_ELSEWHERE("headers"),
+	{.name = "status", .convert = zabbix_status},
+	{.name = "authentication", .convert = convert_login},
+	IMPORT_ELSEWHERE("http_user"),
+	IMPORT_ELSEWHERE("http_password"),
+	IMPORT_ELSEWHERE("steps"),
 	CONNECTION_FIELDS,
 	{0},
 };
 
-/* ---- what Zabbix does without being told */
+/* ---- the implicit behaviour of Zabbix */
 
-static void settle_request(struct import *im, const json_t *step, const char *type_of_body)
+static void finalize_request(struct import *im, const json_t *step, const char *type_of_body)
 {
 	if (import_get(im, "request.body"))
 		import_default_header(im, "posts", "Content-Type", type_of_body);
@@ -326,7 +328,7 @@ static void settle_request(struct import *im, const json_t *step, const char *ty
 		import_set(im, "expect.status", json_pack("[s]", "100-999"));
 }
 
-static void settle_certificates(struct import *im, const json_t *source)
+static void finalize_certificates(struct import *im, const json_t *source)
 {
 	bool peer = zabbix_flag(source, "verify_peer", false),
 	     host = zabbix_flag(source, "verify_host", false);
@@ -337,10 +339,10 @@ static void settle_certificates(struct import *im, const json_t *source)
 	if (!peer)
 		import_set(im, "request.verify", json_false());
 	if (peer != host)
-		import_say(im, IMPORT_APPROXIMATED, "verify_host", NULL,
+		import_report_field(im, IMPORT_APPROXIMATED, "verify_host", NULL,
 			"issuer and name of a certificate are verified together; verify_peer decides on both");
 	else if (!peer)
-		import_say(im, IMPORT_MAPPED, "verify_peer", "request.verify",
+		import_report_field(im, IMPORT_MAPPED, "verify_peer", "request.verify",
 			"not set: certificates are not verified. Without this line quorate verifies them");
 	import_no_certificate_days(im, "httptests");
 }
@@ -354,13 +356,13 @@ static int64_t convert_step(struct import *im, const json_t *scenario, const jso
 	import_fields(im, step, "httptests.steps.", step_fields);
 	if (import_is_empty(json_object_get(step, "headers")) &&
 		json_object_get(scenario, "headers"))
-		take_headers(im, "httptests.headers",
+		convert_headers(im, "httptests.headers",
 			json_object_get(scenario, "headers")); /* a step's own replace them */
-	settle_request(im, step, FORM);
+	finalize_request(im, step, FORM);
 	set_variables(im, "httptests.steps.variables", json_object_get(step, "variables"));
 	if (timeout_ms > 0 && timeout_ms <= DAY_MS)
 		return timeout_ms;
-	import_say(im, IMPORT_IMPOSSIBLE, "httptests.steps.timeout", NULL,
+	import_report_field(im, IMPORT_IMPOSSIBLE, "httptests.steps.timeout", NULL,
 		"15s applies; accepted: a duration");
 	return 15000;
 }
@@ -380,7 +382,7 @@ static void name_hosts_of_steps(struct import *im)
 		if (!*host || strchr(host, '{') || strcmp(host, first) == 0)
 			continue;
 		import_credential_host(im, host);
-		import_say(im, IMPORT_MAPPED, "httptests.authentication",
+		import_report_field(im, IMPORT_MAPPED, "httptests.authentication",
 			"request.credential_hosts", "the hosts of all steps get the login");
 	}
 }
@@ -409,13 +411,13 @@ void zabbix_scenario(struct import *im, const char *host, const json_t *scenario
 	}
 	if (im->steps) {
 		import_end_steps(im);
-		import_say(im, IMPORT_APPROXIMATED, "httptests.steps.timeout", "timeout",
+		import_report_field(im, IMPORT_APPROXIMATED, "httptests.steps.timeout", "timeout",
 			"a journey has one timeout: the sum of those of its steps");
 	}
 	import_set(im, "timeout", json_string(duration_format(timeout_ms, text)));
 	im->source = scenario;
 	import_fields(im, scenario, "httptests.", scenario_fields);
-	settle_certificates(im, scenario);
+	finalize_certificates(im, scenario);
 	name_hosts_of_steps(im);
 	zabbix_report_macros(im);
 	import_end(im);
@@ -428,20 +430,20 @@ void zabbix_scenario(struct import *im, const char *host, const json_t *scenario
 /* ---- HTTP agents */
 
 static const struct import_field agent_fields[] = {
-	{.name = "url", .take = take_url},
-	IMPORT_BESIDE("query_fields"),
-	{.name = "posts", .take = take_posts},
-	IMPORT_BESIDE("post_type"),
-	IMPORT_BESIDE("request_method"),
-	{.name = "headers", .take = take_headers},
-	IMPORT_BESIDE("follow_redirects"),
-	{.name = "status_codes", .take = take_codes},
-	{.name = "authtype", .take = take_login},
-	IMPORT_BESIDE("username"),
-	IMPORT_BESIDE("password"),
-	IMPORT_NEEDLESS("retrieve_mode"),
-	IMPORT_NEEDLESS("output_format"),
-	IMPORT_NEEDLESS("allow_traps"),
+	{.name = "url", .convert = convert_url},
+	IMPORT_ELSEWHERE("query_fields"),
+	{.name = "posts", .convert = convert_posts},
+	IMPORT_ELSEWHERE("post_type"),
+	IMPORT_ELSEWHERE("request_method"),
+	{.name = "headers", .convert = convert_headers},
+	IMPORT_ELSEWHERE("follow_redirects"),
+	{.name = "status_codes", .convert = convert_codes},
+	{.name = "authtype", .convert = convert_login},
+	IMPORT_ELSEWHERE("username"),
+	IMPORT_ELSEWHERE("password"),
+	IMPORT_IGNORED("retrieve_mode"),
+	IMPORT_IGNORED("output_format"),
+	IMPORT_IGNORED("allow_traps"),
 	CONNECTION_FIELDS,
 	{0},
 };
@@ -458,15 +460,15 @@ void zabbix_http_agent(struct import *im, json_t *item)
 			json_object_del(item, row->name);
 		}
 	import_fields(im, used, "items.", agent_fields);
-	json_decref(import_take(im, "request.method"));
+	json_decref(import_remove(im, "request.method"));
 	if (strcmp(method, "GET") != 0)
 		import_map(im, "items.request_method", "request.method", json_string(method));
-	settle_request(im, im->source,
+	finalize_request(im, im->source,
 		text_same(type, "JSON")  ? "application/json"
 		: text_same(type, "XML") ? "application/xml"
 					 : FORM);
-	settle_certificates(im, im->source);
-	import_say(im, IMPORT_APPROXIMATED, "items.type: HTTP_AGENT", NULL,
+	finalize_certificates(im, im->source);
+	import_report_field(im, IMPORT_APPROXIMATED, "items.type: HTTP_AGENT", NULL,
 		"the request must succeed; the response is not kept as a metric");
 	json_decref(used);
 }

@@ -67,7 +67,7 @@ static void votes_decide(void **state UNUSED)
 		for (const char *v = cases[i].votes; *v; v++)
 			json_array_append_new(votes, vote_of(*v));
 		for (int strict = 0; strict <= 1; strict++) {
-			gate_judge(&test, strict);
+			gate_evaluate(&test, strict);
 			if (test.outcome != (strict ? cases[i].strictly : cases[i].by_quorum))
 				fail_msg(
 					"case %zu, strict %d: outcome %d", i, strict, test.outcome);
