@@ -26,7 +26,7 @@ static json_t *unaware_json(
 
 	for (const struct probe *p = NULL; (p = registry_next_probe(registry, p));)
 		if (p->joined_wall_ms != UNSET && p->token_hash &&
-			!door_asks_authority(door, p->key) &&
+			!door_probe_uses_ca(door, p->key) &&
 			!(p->known_pin && strcmp(p->known_pin, next_pin) == 0))
 			json_array_append_new(out, json_string(p->name));
 	return out;

@@ -36,7 +36,7 @@ struct host {
 	int64_t query_at_ms;  /* when that information is read next */
 	int query_failures;   /* temporary ones in a row */
 	bool other_ca; /* the certificate is from another directory than the configured one */
-	int failures;  /* orders in a row */
+	int failures;  /* failed orders in a row */
 	int64_t retry_at_ms;
 	char *failure; /* of the last order; NULL: none has failed */
 	char *problem; /* the failure and its consequence, for people */
@@ -82,7 +82,7 @@ static void save(struct door_acme *a)
 	memcpy(a->state_problem, why, sizeof(why));
 }
 
-/* Makes the certificate in PEM that of H. Returns NULL, or a static text that says why H is unchanged. */
+/* Installs the certificate in PEM for H. Returns NULL, or a static string that says why H is unchanged. */
 static const char *install(struct door_acme *a, struct host *h, const char *pem, bool is_new)
 {
 	struct acme_chain chain;
@@ -189,7 +189,7 @@ static void note_failure(struct host *h, const char *why, int64_t at_least_ms)
 		(long long)(delay_ms / SECOND_MS));
 }
 
-static void take_certificate(struct door_acme *a, struct host *h, const char *pem)
+static void handle_certificate(struct door_acme *a, struct host *h, const char *pem)
 {
 	json_t *text = json_string(pem);
 	const char *why = text ? install(a, h, pem, true) : "it is not in PEM format";
@@ -215,7 +215,7 @@ static void take_certificate(struct door_acme *a, struct host *h, const char *pe
 }
 
 /* A window that has not changed keeps its time, since repeated draws would favor early ones. */
-static void take_window(struct host *h, struct acme_window w, const char *explanation_url)
+static void update_renewal_window(struct host *h, struct acme_window w, const char *explanation_url)
 {
 	struct acme_validity *v = &h->validity;
 	char at[TIME_TEXT_SIZE];
@@ -232,15 +232,15 @@ static void take_window(struct host *h, struct acme_window w, const char *explan
 		log_quote(explanation_url ? explanation_url : ""));
 }
 
-/* A failed query leaves the schedule as it is, and is no problem for people: the certificate is renewed anyway. */
-static void take_query(struct host *h, const struct acme_order *query)
+/* A failed query leaves the schedule as it is, and is not reported as a problem: the certificate is renewed anyway. */
+static void handle_renewal_info(struct host *h, const struct acme_order *query)
 {
 	h->query_failures = query->temporary ? h->query_failures + 1 : 0;
 	int64_t delay_ms = acme_query_delay_ms(query->wait_ms, h->query_failures);
 
 	h->query_at_ms = clock_now_ms() + delay_ms;
 	if (query->step == ACME_INFORMED)
-		take_window(h, query->window, query->explanation_url);
+		update_renewal_window(h, query->window, query->explanation_url);
 	else
 		log_warning("acme.renewal_info_failed name=%s error=%s retry_s=%lld",
 			log_quote(h->name), log_quote(query->why),
@@ -256,9 +256,9 @@ static void done_cb(void *arg, const struct acme_order *order)
 	a->ordering = NULL;
 	end_challenge(a);
 	if (order->query)
-		take_query(h, order);
+		handle_renewal_info(h, order);
 	else if (order->step == ACME_ISSUED)
-		take_certificate(a, h, order->chain);
+		handle_certificate(a, h, order->chain);
 	else
 		note_failure(h, order->why, order->wait_ms);
 	if (a->unsaved)
@@ -266,7 +266,7 @@ static void done_cb(void *arg, const struct acme_order *order)
 	review_problem(a, h);
 }
 
-/* The name may lead to the standby, so the challenge takes the same way there as the certificates. */
+/* The name may resolve to the standby, so the challenge is replicated to it like the certificates. */
 static int64_t challenge_cb(void *arg, const char *key_authorization)
 {
 	struct door_acme *a = arg;
@@ -368,7 +368,7 @@ static json_t *wanted_names(const struct door_acme *a, const struct coordinator_
 	return names;
 }
 
-static void follow_names(struct door_acme *a, const struct coordinator_conf *conf)
+static void sync_hosts(struct door_acme *a, const struct coordinator_conf *conf)
 {
 	json_t *names = wanted_names(a, conf), *value;
 	struct host *h, *next;
@@ -403,7 +403,7 @@ static void review_cb(void *arg)
 	struct door_acme *a = arg;
 	struct host *h;
 
-	follow_names(a, conf_of(a));
+	sync_hosts(a, conf_of(a));
 	if (a->unsaved)
 		save(a);
 	DL_FOREACH (a->hosts, h) {
@@ -447,7 +447,7 @@ void door_acme_configure(struct door *d, const struct coordinator_conf *conf)
 
 	if (!conf->door_acme.directory) {
 		if (a)
-			follow_names(a, conf); /* resolves what was notified */
+			sync_hosts(a, conf); /* resolves what was notified */
 		door_acme_stop(d);
 		return;
 	}
@@ -461,7 +461,7 @@ void door_acme_configure(struct door *d, const struct coordinator_conf *conf)
 		load_certificate(a, h, conf->door_acme.directory);
 		h->retry_at_ms = 0;
 	}
-	follow_names(a, conf);
+	sync_hosts(a, conf);
 	if (d->handover) {
 		load_challenge(a);
 		return;

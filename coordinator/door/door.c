@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The door's listener: it decides which connections get a place. A connection is a stranger until
- * it has shown a valid token. When every place is taken, the stranger that has waited longest is
- * dropped; links of probes never are.
+ * The door's listener, which decides which connections are admitted. A connection is a stranger
+ * until it has presented a valid token. At the connection limit, the stranger that has waited
+ * longest is dropped; links of probes never are.
  */
 #include "coordinator/door/internal.h"
 
@@ -32,8 +32,7 @@
 #define LISTEN_BACKLOG 512
 
 /*
- * Keep-alive: a peer that sends nothing is asked after 15 s and dropped 30 s after its last sign
- * of life.
+ * TCP keep-alive: an idle peer is probed after 15 s, and dropped 30 s after its last packet.
  */
 #define KEEPALIVE_IDLE_S     15
 #define KEEPALIVE_INTERVAL_S 5
@@ -43,7 +42,7 @@
 #define DOOR_END_NAME(e, name) name,
 const char *const door_end_names[] = {DOOR_ENDS(DOOR_END_NAME) NULL};
 
-static void turn_cb(void *arg)
+static void handshake_turn_cb(void *arg)
 {
 	struct door *d = arg;
 	struct visitor *v;
@@ -62,8 +61,7 @@ static bool is_stranger(const struct visitor *v)
 }
 
 /*
- * Links are not counted, since all probes of a region may share one address. Fronts that have not
- * named their client yet are not counted either.
+ * Links are not counted, since all probes of a region may share one address. Reverse proxies that have not sent their PROXY header yet are not counted either.
  */
 int64_t door_count_from(const struct door *d, const struct in6_addr *address)
 {
@@ -162,7 +160,7 @@ static void accept_cb(
 }
 
 /*
- * The usual cause is a want of file descriptors. Without a pause the loop would spin on the
+ * The usual cause is a shortage of file descriptors. Without a pause the loop would spin on the
  * listener.
  */
 static void accept_error_cb(struct evconnlistener *listener, void *arg)
@@ -275,7 +273,7 @@ struct evconnlistener *door_listen(struct door *d, const char *text)
 
 static int listen_at(struct door *d, const char *text)
 {
-	struct sockaddr_in6 bound = {0}; /* the port stands at the same place in both families */
+	struct sockaddr_in6 bound = {0}; /* the port has the same offset in both families */
 	socklen_t bound_size = sizeof(bound);
 	const char *colon = strrchr(text, ':');
 
@@ -313,7 +311,7 @@ static int open_endpoints(struct door *d)
 }
 
 /* Ends every connection of the probe, and so its session, counted as WHY. */
-static void cut(struct door *d, uint32_t probe_key, enum door_end why)
+static void disconnect_probe(struct door *d, uint32_t probe_key, enum door_end why)
 {
 	struct visitor *v, *next;
 
@@ -329,7 +327,7 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 	struct visitor *v, *next;
 
 	if (change == REMOVED_PROBE)
-		cut(d, probe->key, DOOR_END_CUT);
+		disconnect_probe(d, probe->key, DOOR_END_CUT);
 	if (change != CHANGED_PROBE)
 		return;
 	DL_FOREACH_SAFE (d->visitors, v, next)
@@ -351,10 +349,10 @@ static void hold_hook(void *arg, uint32_t probe_key, int64_t wait_ms)
 
 static void cut_silent_hook(void *arg, uint32_t key)
 {
-	cut(arg, key, DOOR_END_SILENT);
+	disconnect_probe(arg, key, DOOR_END_SILENT);
 }
 
-bool door_asks_authority(const struct door *d, uint32_t probe_key)
+bool door_probe_uses_ca(const struct door *d, uint32_t probe_key)
 {
 	const struct visitor *v;
 
@@ -364,10 +362,10 @@ bool door_asks_authority(const struct door *d, uint32_t probe_key)
 	return false;
 }
 
-/* A probe that asks an authority has no use for pins, and would complain of them. */
+/* A probe that verifies against a CA has no use for pins, and would complain about them. */
 static size_t pins_hook(void *arg, uint32_t probe_key, char *pins[FLEET_PINS])
 {
-	return door_asks_authority(arg, probe_key) ? 0 : door_pins(arg, pins);
+	return door_probe_uses_ca(arg, probe_key) ? 0 : door_pins(arg, pins);
 }
 
 static struct door *door_new(struct coordinator *c)
@@ -378,7 +376,7 @@ static struct door *door_new(struct coordinator *c)
 	d->api_path = mem_strdup(c->conf.api_socket);
 	d->handshakes_left = HANDSHAKES_PER_TURN;
 	timer_init(&d->resume, c->loop, resume_cb, d);
-	timer_init(&d->turn, c->loop, turn_cb, d);
+	timer_init(&d->turn, c->loop, handshake_turn_cb, d);
 	public_certificate_start(d);
 	return d;
 }
@@ -408,7 +406,7 @@ int door_open(struct door **out, struct coordinator *c)
 	return 0;
 }
 
-/* ---- standing by */
+/* ---- standby mode */
 
 static void accept_local_cb(struct evconnlistener *listener UNUSED, int fd,
 	struct sockaddr *peer UNUSED, int size UNUSED, void *arg)
@@ -431,7 +429,7 @@ static struct evconnlistener *listen_locally(struct door *d, const void *address
 	return listener;
 }
 
-/* The API's own places on this machine. */
+/* Opens the API's local listeners: api.listen and api.socket. */
 static int listen_for_api(struct door *d)
 {
 	const struct coordinator_conf *conf = &d->c->conf;
@@ -512,7 +510,7 @@ int door_reload(struct door *d, const struct coordinator_conf *conf)
 		return 0;
 	memcpy(before, d->tls.pin, sizeof(before));
 	door_set_former_ports(d, &conf->door_former_ports);
-	int own = door_tls_load_own(&d->tls, conf), public = public_certificate_take(d, conf);
+	int own = door_tls_load_own(&d->tls, conf), public = public_certificate_load(d, conf);
 	door_acme_configure(d, conf);
 	if (own == -1 || public == -1)
 		return -1;
@@ -524,7 +522,7 @@ int door_reload(struct door *d, const struct coordinator_conf *conf)
 	return 0;
 }
 
-/* ---- for people */
+/* ---- pins, certificates and counters */
 
 size_t door_pins(const struct door *d, char *pins[DOOR_PINS])
 {

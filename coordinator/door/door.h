@@ -31,20 +31,20 @@ struct sockaddr_un;
 
 /* Why a connection ended; the names are labels of metrics. */
 #define DOOR_ENDS(X)                                                                               \
-	X(CLOSED, "closed")       /* by one of its two ends */                                     \
-	X(FULL, "full")           /* no place, in all or for its address */                        \
-	X(LATE, "late")           /* a deadline */                                                 \
+	X(CLOSED, "closed")       /* by one of the two peers */                                    \
+	X(FULL, "full")           /* the connection limit, in total or for its address */          \
+	X(LATE, "late")           /* a timeout */                                                  \
 	X(PLAIN, "plain")         /* its first byte is not TLS */                                  \
-	X(FRONT, "front")         /* a front that says nothing of the PROXY protocol */            \
+	X(FRONT, "front")         /* a reverse proxy sent no valid PROXY header */                 \
 	X(HANDSHAKE, "handshake") /* the handshake failed */                                       \
-	X(MALFORMED, "malformed") /* preface, as are the next three */                             \
+	X(MALFORMED, "malformed") /* a rejected preface, as are the next three */                  \
 	X(VERSION, "version")                                                                      \
 	X(UNAUTHORIZED, "unauthorized")                                                            \
 	X(BUSY, "busy")                                                                            \
 	X(REPLACED, "replaced") /* by a newer one of the same probe and stream */                  \
 	X(CUT, "cut")           /* the probe was removed or has another token */                   \
 	X(SILENT, "silent")     /* a link without a heartbeat */                                   \
-	X(STANDBY, "standby")   /* this coordinator stands by */
+	X(STANDBY, "standby")   /* this coordinator is a standby */
 
 enum door_end {
 #define DOOR_END_ENUM(e, name) DOOR_END_##e,
@@ -55,7 +55,7 @@ enum door_end {
 extern const char *const door_end_names[];
 
 struct door_counts {
-	size_t strangers, links, api; /* now */
+	size_t strangers, links, api; /* currently open */
 	int64_t accepted;
 	int64_t ended[DOOR_END_COUNT];
 };
@@ -91,8 +91,8 @@ size_t door_pins(const struct door *d, char *pins[DOOR_PINS]);
  * logging the error if the change cannot be written to disk. */
 MUST_CHECK int door_rotate(struct door *d, const struct coordinator_conf *conf);
 /* Whether the probe is connected and has accepted the operator's certificate, so that it needs no pins. */
-bool door_asks_authority(const struct door *d, uint32_t probe_key);
-int door_port(const struct door *d); /* really bound */
+bool door_probe_uses_ca(const struct door *d, uint32_t probe_key);
+int door_port(const struct door *d); /* the port that is actually bound */
 /* Finds the client address behind the API connection from the door's own socket PEER. Returns false if no
  * current connection matches. D may be NULL. */
 bool door_client(const struct door *d, const struct sockaddr_un *peer, struct in6_addr *client);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The text of an enrolment key as this coordinator makes it. */
+/* Formats the enrolment keys of this coordinator. */
 #ifndef QUORATE_DOOR_ENROLMENT_LINE_H
 #define QUORATE_DOOR_ENROLMENT_LINE_H
 

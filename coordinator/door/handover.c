@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Connects a client of the API with the coordinator that works: TLS, a preface, and then its bytes as they are. */
+/* Proxies an API client to the active coordinator: TLS, a preface, and then the client's bytes unchanged. */
 #include "coordinator/door/handover.h"
 
 #include "coordinator/door/internal.h"
@@ -24,16 +24,16 @@ static const unsigned char alpn[] = "\x09" PREFACE_ALPN;
 	"{\"type\":\"urn:quorate:problem:standby\",\"title\":\"Service Unavailable\",\"status\":503,\"detail\":\"" detail \
 	"\"}"
 
-/* No active coordinator can be reached. */
-static void turn_back(struct visitor *v, const char *why)
+/* Responds with status 503, because no active coordinator can be reached. */
+static void respond_unavailable(struct visitor *v, const char *why)
 {
 	const struct handover *h = v->door->handover;
 	const char *body =
 		h->has_database(h->database_arg)
 			? PROBLEM("no coordinator is active at the moment; another one takes over within seconds")
 			: PROBLEM("this standby cannot reach the database, so it can neither take over nor find the active coordinator; if that one has stopped, nobody is notified until the database is back");
-	char later[512];
-	int size = snprintf(later, sizeof(later),
+	char response[512];
+	int size = snprintf(response, sizeof(response),
 		"HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nContent-Type: "
 		"application/problem+json\r\nContent-Length: %zu\r\nConnection: close\r\n\r\n%s",
 		strlen(body), body);
@@ -41,17 +41,17 @@ static void turn_back(struct visitor *v, const char *why)
 	if (log_ratelimit("door.handover", 10000) >= 0)
 		log_warning("door.handover_failed address=%s why=%s", visitor_address(v),
 			log_quote(why));
-	visitor_leave(v, later, (size_t)size, DOOR_END_STANDBY);
+	visitor_leave(v, response, (size_t)size, DOOR_END_STANDBY);
 }
 
 /* The client's next request goes to the next address. */
 static void give_up_address(struct visitor *v, const char *why)
 {
 	v->door->handover->failed(v->door->handover->arg, v->handover_at_ms);
-	turn_back(v, why);
+	respond_unavailable(v, why);
 }
 
-void handover_late(struct visitor *v)
+void handover_timed_out(struct visitor *v)
 {
 	give_up_address(v, "the other coordinator timed out");
 }
@@ -59,25 +59,25 @@ void handover_late(struct visitor *v)
 bool handover_is_accepted(const char *line, size_t size_bytes)
 {
 	struct problems problems = {0};
-	struct preface_answer answer;
+	struct preface_answer reply;
 	bool accepted =
-		preface_answer_decode(line, size_bytes, &answer, &problems) == 0 && answer.accepted;
+		preface_answer_decode(line, size_bytes, &reply, &problems) == 0 && reply.accepted;
 
-	preface_answer_clear(&answer);
+	preface_answer_clear(&reply);
 	return accepted;
 }
 
-static void answer_cb(struct bufferevent *far, void *arg)
+static void preface_response_cb(struct bufferevent *far, void *arg)
 {
 	char line[PREFACE_MAX_BYTES];
 	int size = link_read_line(far, line);
 
 	if (size == -1)
-		turn_back(arg, "the other coordinator sent an unexpected response");
+		respond_unavailable(arg, "the other coordinator sent an unexpected response");
 	else if (size > 0 && handover_is_accepted(line, (size_t)size))
 		(void)visitor_splice(arg, VISITOR_API, NULL);
 	else if (size > 0)
-		turn_back(arg, "the other coordinator rejects the connection");
+		respond_unavailable(arg, "the other coordinator rejects the connection");
 }
 
 bool handover_is_partner(struct bufferevent *far, const char *pin, const char *next_pin)
@@ -91,7 +91,7 @@ bool handover_is_partner(struct bufferevent *far, const char *pin, const char *n
 	return same;
 }
 
-static void introduce(struct visitor *v)
+static void send_preface(struct visitor *v)
 {
 	char line[PREFACE_MAX_BYTES + 1], name[] = "coordinator", client[INET6_ADDRSTRLEN];
 	const struct preface preface = {.version = PREFACE_VERSION,
@@ -116,7 +116,7 @@ static void far_event_cb(struct bufferevent *far UNUSED, short what, void *arg)
 	else if (!handover_is_partner(v->far, v->door->tls.pin, v->door->tls.next_pin))
 		give_up_address(v, "the other coordinator has another door.key");
 	else
-		introduce(v);
+		send_preface(v);
 }
 
 struct bufferevent *handover_client(const struct door *d)
@@ -142,13 +142,13 @@ void handover_begin(struct visitor *v)
 	visitor_set_phase(v, VISITOR_JOINING);
 	timer_set(&v->deadline, CONNECT_MS);
 	if (!d->handover->find(d->handover->arg, &address, &size_bytes)) {
-		turn_back(v, "nobody works");
+		respond_unavailable(v, "nobody works");
 		return;
 	}
 	v->handover_at_ms = clock_now_ms();
 	v->far = handover_client(d);
 	bufferevent_setcb(v->near, NULL, NULL, visitor_gone_cb, v);
-	bufferevent_setcb(v->far, answer_cb, NULL, far_event_cb, v);
+	bufferevent_setcb(v->far, preface_response_cb, NULL, far_event_cb, v);
 	bufferevent_enable(v->far, EV_READ | EV_WRITE);
 	if (bufferevent_socket_connect(v->far, (struct sockaddr *)&address, (int)size_bytes) == -1)
 		give_up_address(v, "no connection to the other coordinator");

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * The door of a coordinator that stands by. Probes are sent on to the next address. Clients of the API are connected with the door of the
- * coordinator that works, which learns their address and sees their keys: rights, limits and the audit log are as if they had come there.
- *
- * The coordinators know each other by a secret that follows from the key of their database, and by the key of the door, which all of them
- * have.
+ * The door of a standby coordinator. Probes are sent on to their next address. API clients are
+ * proxied to the door of the active coordinator, which learns their address and sees their keys:
+ * permissions, limits and the audit log work as for a direct connection. The coordinators
+ * authenticate each other by a secret derived from the key of their database, and by the key of
+ * the door, which they share.
  */
 #ifndef QUORATE_DOOR_HANDOVER_H
 #define QUORATE_DOOR_HANDOVER_H
@@ -19,7 +19,7 @@ struct coordinator;
 struct door;
 
 struct handover {
-	/* The door of the coordinator that works. False: nobody does, or its name cannot be resolved now. */
+	/* Finds the door of the active coordinator. False: none is active, or its name cannot be resolved now. */
 	bool (*find)(void *arg, struct sockaddr_storage *out, socklen_t *size_bytes);
 	/* The address that find() returned at FOUND_AT_MS does not respond. */
 	void (*failed)(void *arg, int64_t found_at_ms);
@@ -30,8 +30,9 @@ struct handover {
 };
 
 /*
- * Opens the door and the places of the API (api.listen, api.socket) as C's configuration says. C has no registry and no fleet. HANDOVER is
- * borrowed until door_close(). -1 after logging why.
+ * Opens the door and the API's listeners (api.listen, api.socket) as configured in C, which has
+ * no registry and no fleet. HANDOVER is borrowed until door_close(). Returns -1 after logging
+ * the error.
  */
 MUST_CHECK int door_open_standby(
 	struct door **out, struct coordinator *c, const struct handover *handover);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * What the files of the door share. A visitor is one accepted connection, from its first byte to its
- * end: visitor.c takes it through the TLS handshake, link.c admits probes, splice.c moves the bytes.
+ * Shared by the files of the door. A visitor is one accepted connection, from its first byte
+ * until it closes: visitor.c runs the TLS handshake, link.c admits probes, and splice.c forwards
+ * the bytes.
  */
 #ifndef QUORATE_DOOR_INTERNAL_H
 #define QUORATE_DOOR_INTERNAL_H
@@ -37,8 +38,8 @@ struct door_tls {
 	char pin[PIN_SIZE], next_pin[PIN_SIZE]; /* of the own keys, now and after a rotation */
 	char public_pin[PIN_SIZE];              /* of the operator's key; "": there is none */
 };
-/* Reads the own keys and certificate, and makes what is missing. Handshakes from now on have them. -1
- * after logging why: TLS is as it was. TLS has to stay where it is. */
+/* Loads the door's own keys and certificate for future handshakes, and generates missing ones.
+ * Returns -1 after logging the error; TLS is then unchanged. The address of TLS must stay valid. */
 MUST_CHECK int door_tls_load_own(struct door_tls *tls, const struct coordinator_conf *conf);
 /* The same for the operator's certificate, if CONF names one. -1 after writing WHY. */
 MUST_CHECK int door_tls_load_public(
@@ -49,8 +50,8 @@ SSL_CTX *door_tls_context(
 void door_tls_clear(struct door_tls *tls);
 /* The own certificate as PEM text, owned by the caller. */
 char *door_tls_certificate(const struct door_tls *tls);
-/* What OpenSSL says about its last error, in a static buffer. */
-const char *door_tls_why(void);
+/* OpenSSL's message for its last error, in a static buffer. */
+const char *door_tls_error(void);
 
 /* ---- own_certificate.c */
 
@@ -58,11 +59,11 @@ struct own_certificate {
 	char *certificate, *key; /* files */
 	char next_pin[PIN_SIZE];
 };
-/* Makes the files that are missing. OUT has to be cleared in any case. -1 after logging why. */
+/* Generates missing files. OUT must be cleared in any case. Returns -1 after logging the error. */
 MUST_CHECK int own_certificate_ensure(
 	const struct coordinator_conf *conf, struct own_certificate *out);
 void own_certificate_clear(struct own_certificate *own);
-/* The next key becomes the key, on the disk. -1 after logging why. */
+/* Makes the next key the current one, on disk. Returns -1 after logging the error. */
 MUST_CHECK int own_certificate_rotate(const struct coordinator_conf *conf);
 
 /* ---- public_certificate.c */
@@ -76,16 +77,16 @@ struct file_stamp { /* all 0: there is no file */
 };
 struct public_certificate {
 	struct timer timer;
-	struct file_stamp taken[2],
-		seen[2];             /* certificate and key: as last taken; at the last look */
+	struct file_stamp loaded[2],
+		seen[2];             /* certificate and key: when last loaded; at the last poll */
 	char problem[DOOR_WHY_SIZE]; /* why the files are not in use; "": they are */
 };
 void public_certificate_start(struct door *d);
 void public_certificate_stop(struct door *d);
-/* -1 after logging why: the old one stays. */
-int public_certificate_take(struct door *d, const struct coordinator_conf *conf);
-/* Takes files that have changed before the last look and not since. Called every few seconds. */
-void public_certificate_look(struct door *d);
+/* Loads the operator's certificate. Returns -1 after logging the error; the old one then stays in use. */
+int public_certificate_load(struct door *d, const struct coordinator_conf *conf);
+/* Reloads files that have changed, once they are unchanged between two polls. Called every few seconds. */
+void public_certificate_poll(struct door *d);
 /* Records whether CONF has a public certificate, for door_warn_of_change(). */
 void default_certificate_record(const struct coordinator_conf *conf);
 
@@ -101,26 +102,26 @@ bool unpinned_has(struct unpinned *d, const struct in6_addr *address);
 void unpinned_add(struct unpinned *d, const struct in6_addr *address);
 void unpinned_remove(struct unpinned *d, const struct in6_addr *address);
 
-/* ---- splice.c: bytes of two bufferevents, both ways, at most SPLICE_MAX_BYTES waiting in each */
+/* ---- splice.c: forwards bytes between two bufferevents, buffering at most SPLICE_MAX_BYTES in each */
 
 #define SPLICE_MAX_BYTES ((size_t)256 * 1024)
 
 struct splice {
 	struct bufferevent *near, *far; /* borrowed */
-	bool half_close; /* when NEAR has sent its last byte, FAR learns it and may go on sending */
+	bool half_close; /* an end of file on NEAR is passed on to FAR, which may continue to send */
 	bool near_ended, far_ended;
 	bool held; /* nothing is read from NEAR for now */
-	/* Sees what NEAR has read before it moves on; may be NULL. Returns false when it has ended the
-	 * visitor, so that S is gone. */
+	/* Inspects the input of NEAR before it is forwarded; may be NULL. Returns false if it
+	 * has ended the visitor, which frees S. */
 	bool (*meter)(void *arg, struct evbuffer *in);
 	/* Both are called at most once, from a callback of NEAR or FAR: `ending` when FAR has ended and
 	 * its last bytes still have to reach NEAR, `done` when nothing is left to do. */
 	void (*ending)(void *arg), (*done)(void *arg);
 	void *arg;
 };
-/* What NEAR and FAR have read already goes first. Sets the callbacks of both. False: METER has ended it. */
+/* Sets the callbacks of NEAR and FAR, and forwards what they have already read. False: METER has ended the visitor. */
 bool splice_start(struct splice *s);
-/* Stops reading from NEAR, or goes on with it. */
+/* Pauses or resumes reading from NEAR. */
 void splice_hold(struct splice *s, bool held);
 
 /* ---- frames.c: the messages in a stream of bytes, as nanomsg frames them on ipc:// */
@@ -130,7 +131,7 @@ void splice_hold(struct splice *s, bool held);
 struct frames {
 	unsigned char head[FRAME_HEAD_BYTES];
 	size_t n_head;
-	uint64_t left; /* of the message that has begun */
+	uint64_t left; /* bytes that remain of the current message */
 };
 /* How many messages begin in these N bytes, which follow those of the last call; -1: no framing, or a message that is
  * larger than MESSAGE_MAX_BYTES. */
@@ -139,17 +140,17 @@ MUST_CHECK int64_t frames_count(struct frames *f, const unsigned char *bytes, si
 /* ---- visitor.c */
 
 #define HANDSHAKES_PER_TURN 8
-#define FAR_NAME_BYTES      6 /* what the kernel gives when it is to choose: NUL, five hex digits */
+#define FAR_NAME_BYTES      6 /* an autobind name of the kernel: NUL and five hex digits */
 #define TURN_MS             10
 
 enum visitor_phase {
 	VISITOR_SILENT,    /* no byte yet, or waiting for its turn: no TLS object */
 	VISITOR_HANDSHAKE, /* TLS */
-	VISITOR_PREFACE,   /* a link: who is it? */
-	VISITOR_JOINING,   /* known; nanomsg's greeting at our own endpoint */
+	VISITOR_PREFACE,   /* a link that has not identified itself yet */
+	VISITOR_JOINING,   /* authenticated; exchanging nanomsg's greeting with our own endpoint */
 	VISITOR_LINKED,
 	VISITOR_API,
-	VISITOR_LEAVING /* its last words are on their way */
+	VISITOR_LEAVING /* its final response is being sent */
 };
 
 /*
@@ -161,7 +162,7 @@ struct visitor {
 	struct door *door;
 	enum visitor_phase phase;
 	int fd;                    /* the accepted socket; -1 since `near` owns it */
-	struct loop_fd first_byte; /* waits for the client to say something, in phase SILENT */
+	struct loop_fd first_byte; /* waits for the client's first byte, in phase SILENT */
 	struct bufferevent *near, *far;
 	struct splice splice;
 	struct timer deadline;
@@ -174,8 +175,8 @@ struct visitor {
 	char far_name[FAR_NAME_BYTES];
 	bool queued;       /* the first byte has come, the handshake waits for its turn */
 	enum door_end why; /* counted when the visitor ends; set in phase LEAVING */
-	/* Of the handshake: whether the client speaks the protocol of probes, and whether it was shown
-	 * the operator's certificate. */
+	/* From the handshake: whether the client offers the protocol of probes, and whether it
+	 * was shown the operator's certificate. */
 	bool offers_link, sees_public;
 	bool at_former_port; /* it came through one of door.former_ports */
 	bool validates; /* the client is a CA, and was shown the certificate of an ACME challenge */
@@ -184,44 +185,44 @@ struct visitor {
 	enum link_stream stream;
 	uint32_t probe_key;
 	int64_t linked_at_ms, heard_at_ms;
-	struct timer hold; /* when reading goes on, after the probe has exceeded its limits */
+	struct timer hold; /* when reading resumes, after the probe has exceeded its limits */
 	struct frames frames;
 	char *probe, *token_hash; /* copies of what the probe was admitted with */
 	struct visitor *prev, *next;
 };
 
-/* Takes FD. FRONT: the address is that of one. */
+/* Takes ownership of FD. FRONT: ADDRESS is that of a reverse proxy, which sends a PROXY header. */
 struct visitor *visitor_new(struct door *d, int fd, const struct in6_addr *address, bool front);
-/* Takes FD, a connection from this machine without TLS, for the API. */
+/* Takes ownership of FD, a connection from this machine without TLS, for the API. */
 void visitor_new_local(struct door *d, int fd);
-/* Of a silent one that has sent its first byte. */
+/* V is in phase SILENT, and has sent its first byte. */
 void visitor_begin_handshake(struct visitor *v);
-/* The funnel: every visitor ends here, once, and is freed. May be called from its own callbacks. */
+/* Every visitor ends here, exactly once, and is freed. May be called from its own callbacks. */
 void visitor_end(struct visitor *v, enum door_end why);
 void visitor_gone_cb(struct bufferevent *near, short what, void *visitor);
 void visitor_set_phase(struct visitor *v, enum visitor_phase phase);
 /*
- * To be called when a client has ended the connection because of our certificate. If it is a probe, the
- * next one from there sees the operator's certificate; or our own again, if it was the operator's that
- * V did not believe. A probe that ASKS_AUTHORITY will never believe our own.
+ * Call this when a client has closed the connection because of our certificate. If it is a
+ * probe, the next one from its network gets the operator's certificate; or our own again, if V
+ * has rejected the operator's. A probe that USES_CA for verification will never trust our own.
  */
-void visitor_refused_certificate(struct visitor *v, bool asks_authority);
+void visitor_rejected_certificate(struct visitor *v, bool uses_ca);
 /* The text of its address, in a static buffer. */
 const char *visitor_address(const struct visitor *v);
 
-/* Connects to the unix socket at PATH; NULL: nobody is there, or it has no place. */
+/* Connects to the unix socket at PATH. NULL: nothing listens there, its backlog is full, or file descriptors are short. */
 struct bufferevent *visitor_connect(struct visitor *v, const char *path);
-/* The two are connected from now on; PHASE: LINKED or API. METER as in struct splice. False: V is gone already. */
+/* Starts forwarding between `near` and `far`. PHASE: LINKED or API. METER as in struct splice. False: V has been freed. */
 bool visitor_splice(
 	struct visitor *v, enum visitor_phase phase, bool (*meter)(void *arg, struct evbuffer *in));
-/* Writes SIZE_BYTES as the last words, and ends when they are taken, counted as WHY. */
-void visitor_leave(struct visitor *v, const void *words, size_t size_bytes, enum door_end why);
+/* Sends SIZE_BYTES as the final response. The visitor ends, counted as WHY, when the peer closes or after a timeout. */
+void visitor_leave(struct visitor *v, const void *response, size_t size_bytes, enum door_end why);
 
 /* ---- door.c */
-/* Strangers and clients of the API from the same place. */
+/* Counts the strangers and API clients from the network of ADDRESS. */
 int64_t door_count_from(const struct door *d, const struct in6_addr *address);
 
-/* Accepts visitors at TEXT (HOST:PORT). NULL after logging why. */
+/* Accepts visitors at TEXT (HOST:PORT). Returns NULL after logging the error. */
 struct evconnlistener *door_listen(struct door *d, const char *text);
 
 /* ---- move.c */
@@ -231,13 +232,13 @@ void door_set_former_ports(struct door *d, const struct strings *ports);
 /* ---- link.c: a link, from its handshake to its splice */
 
 void link_await_preface(struct visitor *v);
-/* Takes a preface, or the response to one, from FROM. Returns its size; 0: it is incomplete; -1: it is too long. */
+/* Reads a preface, or the response to one, from FROM. Returns its size; 0: it is incomplete; -1: it is too long. */
 int link_read_line(struct bufferevent *from, char line[PREFACE_MAX_BYTES]);
-/* The deadline of a link: how long its peer has been silent. */
-void link_look(struct visitor *v);
-/* Reads nothing from it for WAIT_MS. */
+/* Called at the deadline of a link: ends it if its peer has been silent for too long. */
+void link_check_silence(struct visitor *v);
+/* Pauses reading from V for WAIT_MS. link_resume() resumes it. */
 void link_hold(struct visitor *v, int64_t wait_ms);
-void link_go_on(void *visitor);
+void link_resume(void *visitor);
 
 /* The open door; door_open() makes it, and it lives as long as the coordinator. */
 struct door {
@@ -251,7 +252,7 @@ struct door {
 		int port;
 		struct evconnlistener *listener; /* NULL: the entry is free */
 	} former[DOOR_FORMER_PORTS_MAX];
-	struct timer resume; /* accepts again, after a pause for want of file descriptors */
+	struct timer resume; /* resumes accepting after a shortage of file descriptors */
 	struct timer turn;   /* lets the next handshakes begin */
 	int handshakes_left;
 	char *endpoint[LINK_STREAM_COUNT]; /* paths of nanomsg's sockets */
@@ -260,18 +261,18 @@ struct door {
 	int port;
 	struct visitor *visitors; /* oldest first */
 	struct door_counts counts;
-	snapshot_line_fn on_snapshots; /* NULL: snapshots are refused */
+	snapshot_line_fn on_snapshots; /* NULL: snapshots are rejected */
 	void *on_snapshots_arg;
-	/* Only while the coordinator stands by. */
-	/* where clients of the API are handed over to; NULL: it works */
+	/* Only while the coordinator is a standby. */
+	/* where API clients are proxied to; NULL: this coordinator is active */
 	const struct handover *handover;
-	struct evconnlistener *local[2]; /* the places of the API */
+	struct evconnlistener *local[2]; /* api.listen and api.socket */
 };
 
 /* ---- handover.c */
 void handover_begin(struct visitor *v);
 /* The other coordinator has not accepted V in time. */
-void handover_late(struct visitor *v);
+void handover_timed_out(struct visitor *v);
 /* Whether the door at the other end of FAR shows the key PIN or NEXT_PIN. */
 bool handover_is_partner(struct bufferevent *far, const char *pin, const char *next_pin);
 /* A TLS client for the door of another coordinator. It is not connected yet. */
@@ -280,7 +281,7 @@ struct bufferevent *handover_client(const struct door *d);
 bool handover_is_accepted(const char *line, size_t size_bytes);
 
 /* ---- snapshot_link.c */
-/* V is another coordinator, whose line of snapshots follows. */
+/* V is another coordinator, which sends a line of snapshots next. */
 void snapshot_link_receive(struct visitor *v);
 
 #endif

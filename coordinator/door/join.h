@@ -23,7 +23,7 @@ struct join_place;
  */
 struct join_place *join_place_new(
 	const struct strings *addresses, const char *url, int port, const struct strings *pins);
-void join_place_free(struct join_place *place); /* NULL does no harm */
+void join_place_free(struct join_place *place); /* accepts NULL */
 /* The first address of the door as HOST:PORT, borrowed. */
 const char *join_place_address(const struct join_place *place);
 

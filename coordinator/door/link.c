@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
  * A link at the door. The preface names the probe and the stream. The door then exchanges
- * nanomsg's greeting with our own endpoint on the probe's behalf, and only then answers
- * "accepted". From there on the bytes pass unread; sessions are the fleet's business.
- *
- * A probe has one connection per stream. A newer one replaces the older, whose peer may have
- * vanished without a word; but not one that is only seconds old, so that two programs with the
- * same token do not replace each other for ever.
- *
- * `quorate-probe doctor` sends a preface of its own. The door judges it like the others and
- * answers with what it knows, but makes no link of it, so that the running probe does not notice.
+ * nanomsg's greeting with our own endpoint on the probe's behalf, and only then responds
+ * "accepted". After that the bytes are forwarded without decoding; the fleet manages the
+ * sessions. A probe has one connection per stream. A newer one replaces the older, whose peer
+ * may have vanished without closing it; but not one that is only seconds old, so that two
+ * programs with the same token do not replace each other forever. `quorate-probe doctor` sends a
+ * preface of its own. The door validates it like the others and responds with the probe's
+ * status, but creates no link, so that the running probe is not disturbed.
  */
 #include "coordinator/door/internal.h"
 
@@ -34,12 +32,12 @@
 #define METER_PARTS      8
 
 /*
- * The longest silence of a living probe: a held request for orders, and the time to ask again.
- * This is longer than a session may last without a heartbeat, whose end gives the better reason.
+ * The longest silence of a live probe: a long poll for orders, and the time to send the next
+ * one. A session without a heartbeat times out earlier, which gives the more precise reason.
  */
 #define SILENT_MS (ORDERS_HOLD_MS + HEARTBEAT_MS)
 
-/* ---- refusing */
+/* ---- rejecting */
 
 #define STANDBY_DETAIL                                                                             \
 	"this coordinator is a standby; another one is active, or this one takes over within seconds"
@@ -47,7 +45,7 @@
 static const struct {
 	enum door_end end;
 	const char *code, *detail;
-} refusals[] = {
+} rejections[] = {
 	{DOOR_END_MALFORMED, "malformed",
 		"the first line is not a preface of the link; is this another program's port?"},
 	{DOOR_END_VERSION, "version",
@@ -59,31 +57,32 @@ static const struct {
 	{DOOR_END_STANDBY, PREFACE_STANDBY, STANDBY_DETAIL},
 };
 
-static void leave_with(struct visitor *v, const struct preface_answer *answer, enum door_end why)
+static void respond_and_close(
+	struct visitor *v, const struct preface_answer *response, enum door_end why)
 {
 	char line[PREFACE_MAX_BYTES + 1];
-	int size = preface_answer_encode(answer, line, sizeof(line));
+	int size = preface_answer_encode(response, line, sizeof(line));
 
 	ensure(size > 0);
 	visitor_leave(v, line, (size_t)size, why);
 }
 
-static void refuse(struct visitor *v, enum door_end why)
+static void reject_preface(struct visitor *v, enum door_end why)
 {
 	char code[16], detail[160];
-	struct preface_answer answer = {.code = code, .detail = detail};
+	struct preface_answer response = {.code = code, .detail = detail};
 	int skipped = why == DOOR_END_STANDBY ? -1 : log_ratelimit("door.refused", 10000);
 
-	for (size_t i = 0; i < ARRAY_LEN(refusals); i++) {
-		if (refusals[i].end != why)
+	for (size_t i = 0; i < ARRAY_LEN(rejections); i++) {
+		if (rejections[i].end != why)
 			continue;
-		snprintf(code, sizeof(code), "%s", refusals[i].code);
-		snprintf(detail, sizeof(detail), "%s", refusals[i].detail);
+		snprintf(code, sizeof(code), "%s", rejections[i].code);
+		snprintf(detail, sizeof(detail), "%s", rejections[i].detail);
 	}
 	if (skipped >= 0)
 		log_warning("door.refused probe=%s address=%s code=%s skipped=%d",
 			log_quote(v->probe), visitor_address(v), code, skipped);
-	leave_with(v, &answer, why);
+	respond_and_close(v, &response, why);
 }
 
 /* ---- joining nanomsg's end */
@@ -105,7 +104,7 @@ void link_hold(struct visitor *v, int64_t wait_ms)
 	timer_set(&v->hold, wait_ms);
 }
 
-void link_go_on(void *visitor)
+void link_resume(void *visitor)
 {
 	struct visitor *v = visitor;
 
@@ -113,11 +112,11 @@ void link_go_on(void *visitor)
 	splice_hold(&v->splice, false);
 }
 
-void link_look(struct visitor *v)
+void link_check_silence(struct visitor *v)
 {
 	int64_t now_ms = clock_now_ms(), left_ms = v->heard_at_ms + SILENT_MS - now_ms;
 
-	if (timer_is_set(&v->hold)) /* the silence is ours: nothing is read from the probe */
+	if (timer_is_set(&v->hold)) /* we have paused reading, so the probe is not at fault */
 		left_ms = SILENT_MS;
 	if (left_ms > 0)
 		timer_set(&v->deadline, left_ms);
@@ -206,13 +205,13 @@ static void greeting_read_cb(struct bufferevent *far, void *arg)
 	if (greeting_is(greeting, GREETING_REP))
 		accept_link(v);
 	else
-		refuse(v, DOOR_END_BUSY);
+		reject_preface(v, DOOR_END_BUSY);
 }
 
 static void greeting_event_cb(struct bufferevent *far UNUSED, short what, void *arg)
 {
 	if (!(what & BEV_EVENT_CONNECTED))
-		refuse(arg, DOOR_END_BUSY);
+		reject_preface(arg, DOOR_END_BUSY);
 }
 
 static void near_gone_cb(struct bufferevent *near, short what UNUSED, void *arg)
@@ -220,7 +219,8 @@ static void near_gone_cb(struct bufferevent *near, short what UNUSED, void *arg)
 	struct visitor *v = arg;
 
 	if (v->phase == VISITOR_PREFACE && evbuffer_get_length(bufferevent_get_input(near)) == 0)
-		visitor_refused_certificate(v, false); /* a pin is compared behind the handshake */
+		visitor_rejected_certificate(
+			v, false); /* a probe compares the pin after the handshake */
 	visitor_end(v, DOOR_END_CLOSED);
 }
 
@@ -230,7 +230,7 @@ static void join(struct visitor *v)
 
 	v->far = visitor_connect(v, v->door->endpoint[v->stream]);
 	if (!v->far) {
-		refuse(v, DOOR_END_BUSY);
+		reject_preface(v, DOOR_END_BUSY);
 		return;
 	}
 	visitor_set_phase(v, VISITOR_JOINING);
@@ -243,9 +243,9 @@ static void join(struct visitor *v)
 	bufferevent_write(v->far, greeting, sizeof(greeting));
 }
 
-/* ---- a question */
+/* ---- the query of `quorate-probe doctor` */
 
-static void answer_doctor(struct visitor *v, const struct probe *probe)
+static void respond_to_doctor(struct visitor *v, const struct probe *probe)
 {
 	struct fleet_facts facts;
 	char standing[32];
@@ -254,10 +254,10 @@ static void answer_doctor(struct visitor *v, const struct probe *probe)
 	fleet_facts(v->door->c->fleet, probe, &facts);
 	snprintf(standing, sizeof(standing), "%s", standing_names[facts.standing]);
 	yes.facts = (struct preface_facts){.now_wall_ms = clock_wall_ms(), .standing = standing};
-	leave_with(v, &yes, DOOR_END_CLOSED);
+	respond_and_close(v, &yes, DOOR_END_CLOSED);
 }
 
-/* ---- a client of the API, from the door of a coordinator that stands by */
+/* ---- an API client that a standby proxies */
 
 static bool is_coordinator(const struct visitor *v, const struct preface *preface)
 {
@@ -267,7 +267,7 @@ static bool is_coordinator(const struct visitor *v, const struct preface *prefac
 	       CRYPTO_memcmp(secret, preface->token, strlen(secret)) == 0;
 }
 
-static enum door_end judge_partner(struct visitor *v, const struct preface *preface)
+static enum door_end validate_partner(struct visitor *v, const struct preface *preface)
 {
 	if (!is_coordinator(v, preface))
 		return DOOR_END_UNAUTHORIZED;
@@ -280,7 +280,7 @@ static void join_api(struct visitor *v)
 {
 	v->far = visitor_connect(v, v->door->api_path);
 	if (!v->far) {
-		refuse(v, DOOR_END_BUSY);
+		reject_preface(v, DOOR_END_BUSY);
 		return;
 	}
 	write_accepted(v);
@@ -289,7 +289,7 @@ static void join_api(struct visitor *v)
 
 /* ---- the preface */
 
-static bool has_just_come(const struct door *d, uint32_t probe_key, enum link_stream stream)
+static bool has_recent_link(const struct door *d, uint32_t probe_key, enum link_stream stream)
 {
 	const struct visitor *v;
 
@@ -301,10 +301,11 @@ static bool has_just_come(const struct door *d, uint32_t probe_key, enum link_st
 }
 
 /*
- * Judges PREFACE. Returns CLOSED and sets *PROBE when it is accepted, else the reason for refusing
- * it.
+ * Validates PREFACE. Returns DOOR_END_CLOSED if it is accepted, and otherwise the reason for
+ * rejecting it. Sets *OUT if it comes from a probe.
  */
-static enum door_end judge(struct visitor *v, const struct preface *preface, struct probe **out)
+static enum door_end validate_preface(
+	struct visitor *v, const struct preface *preface, struct probe **out)
 {
 	struct probe *probe;
 
@@ -316,21 +317,21 @@ static enum door_end judge(struct visitor *v, const struct preface *preface, str
 	if (v->door->handover)
 		return DOOR_END_STANDBY;
 	if (preface->stream == PREFACE_API)
-		return judge_partner(v, preface);
+		return validate_partner(v, preface);
 	*out = probe = registry_probe(v->door->c->registry, preface->probe);
 	if (!probe || !registry_token_fits(probe, preface->token))
 		return DOOR_END_UNAUTHORIZED;
 	if (preface->stream == PREFACE_DOCTOR)
 		return DOOR_END_CLOSED;
 	v->stream = (enum link_stream)preface->stream;
-	if (has_just_come(v->door, probe->key, v->stream))
+	if (has_recent_link(v->door, probe->key, v->stream))
 		return DOOR_END_BUSY;
 	v->probe_key = probe->key;
 	v->token_hash = mem_strdup(probe->token_hash);
 	return DOOR_END_CLOSED;
 }
 
-static void take_preface(struct visitor *v, const char *line, size_t size_bytes)
+static void handle_preface(struct visitor *v, const char *line, size_t size_bytes)
 {
 	struct problems problems = {0};
 	struct preface preface;
@@ -338,11 +339,11 @@ static void take_preface(struct visitor *v, const char *line, size_t size_bytes)
 	enum door_end end = DOOR_END_MALFORMED;
 
 	if (preface_decode(line, size_bytes, &preface, &problems) == 0)
-		end = judge(v, &preface, &probe);
+		end = validate_preface(v, &preface, &probe);
 	if (end != DOOR_END_CLOSED)
-		refuse(v, end);
+		reject_preface(v, end);
 	else if (preface.stream == PREFACE_DOCTOR)
-		answer_doctor(v, probe);
+		respond_to_doctor(v, probe);
 	else if (preface.stream == PREFACE_API)
 		join_api(v);
 	else if (preface.stream == PREFACE_MEMOS)
@@ -370,9 +371,9 @@ static void preface_cb(struct bufferevent *near, void *arg)
 	int size = link_read_line(near, line);
 
 	if (size > 0)
-		take_preface(arg, line, (size_t)size);
+		handle_preface(arg, line, (size_t)size);
 	else if (size == -1)
-		refuse(arg, DOOR_END_MALFORMED);
+		reject_preface(arg, DOOR_END_MALFORMED);
 	explicit_bzero(line, sizeof(line)); /* the token */
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The door's own keys and certificate, as files in the state folder. The P-256 key is made once, and
- * probes pin it, so the certificate may be made anew at any time. The next key is made beforehand:
- * probes learn both pins, and are prepared when the key changes.
+ * The door's own keys and certificate, as files in the state directory. The P-256 key is
+ * generated once, and probes pin it, so the certificate may be regenerated at any time. The next
+ * key is generated in advance: probes learn both pins, and are prepared when the key changes.
  */
 #include "coordinator/door/internal.h"
 
@@ -105,7 +105,7 @@ static EVP_PKEY *make_key(const char *path)
 	EVP_PKEY *key = EVP_EC_gen("P-256");
 
 	if (!key) {
-		log_error("door.key file=%s why=%s", log_quote(path), log_quote(door_tls_why()));
+		log_error("door.key file=%s why=%s", log_quote(path), log_quote(door_tls_error()));
 	} else if (write_pem(path, key, NULL) == 0) {
 		log_info("door.key_made file=%s", log_quote(path));
 		return key;
@@ -114,7 +114,7 @@ static EVP_PKEY *make_key(const char *path)
 	return NULL;
 }
 
-/* Reads the key from the file, or makes both if there is no file and MAY_MAKE. Returns NULL after logging why, with REMEDY. */
+/* Reads the key from the file, or generates it if there is no file and MAY_MAKE. Returns NULL after logging the error with REMEDY. */
 static EVP_PKEY *ensure_key(const char *path, bool may_make, const char *remedy)
 {
 	int error = access(path, R_OK) == 0 ? 0 : errno;
@@ -133,8 +133,8 @@ static EVP_PKEY *ensure_key(const char *path, bool may_make, const char *remedy)
 }
 
 /*
- * Returns the certificate at PATH when it belongs to KEY. After an interrupted rotation, or just
- * before one, it does not, and a new one is made.
+ * Keeps the certificate at PATH if it belongs to KEY, and otherwise generates one, as after a
+ * rotation. Returns 0 or -1.
  */
 static int ensure_certificate(const char *path, EVP_PKEY *key)
 {
@@ -149,7 +149,7 @@ static int ensure_certificate(const char *path, EVP_PKEY *key)
 	certificate = sign_own(key);
 	if (!certificate) {
 		log_error("door.certificate file=%s why=%s", log_quote(path),
-			log_quote(door_tls_why()));
+			log_quote(door_tls_error()));
 		return -1;
 	}
 	rc = write_pem(path, NULL, certificate);
@@ -160,7 +160,7 @@ out:
 	return rc;
 }
 
-/* ---- all of it */
+/* ---- keys and certificate together */
 
 static char *in_state(const struct coordinator_conf *conf, const char *name)
 {
@@ -199,7 +199,7 @@ void own_certificate_clear(struct own_certificate *own)
 }
 
 /*
- * If the program ends right after this rename, the next start finds a certificate of another key
+ * If the program exits right after this rename, the next start finds a certificate of another key
  * and no next key, and makes both.
  */
 int own_certificate_rotate(const struct coordinator_conf *conf)

@@ -95,7 +95,7 @@ static enum proxyproto_state parse_v1(struct proxyproto *p)
 	return PROXYPROTO_CLIENT;
 }
 
-static enum proxyproto_state take_v1(struct proxyproto *p)
+static enum proxyproto_state check_v1(struct proxyproto *p)
 {
 	static const char begin[] = "PROXY ";
 	size_t n = p->n < sizeof(begin) - 1 ? p->n : sizeof(begin) - 1;
@@ -139,7 +139,7 @@ static enum proxyproto_state parse_v2(struct proxyproto *p)
 	}
 }
 
-static enum proxyproto_state take_v2(struct proxyproto *p)
+static enum proxyproto_state check_v2(struct proxyproto *p)
 {
 	size_t n = p->n < sizeof(v2_signature) ? p->n : sizeof(v2_signature);
 
@@ -152,11 +152,11 @@ static enum proxyproto_state take_v2(struct proxyproto *p)
 	return p->n < v2_size(p) ? PROXYPROTO_MORE : parse_v2(p);
 }
 
-enum proxyproto_state proxyproto_take(struct proxyproto *p, const unsigned char *data, size_t n)
+enum proxyproto_state proxyproto_feed(struct proxyproto *p, const unsigned char *data, size_t n)
 {
 	if (n == 0 || n > sizeof(p->bytes) - p->n)
 		return n == 0 ? PROXYPROTO_MORE : PROXYPROTO_BAD;
 	memcpy(p->bytes + p->n, data, n);
 	p->n += n;
-	return is_v2(p, data) ? take_v2(p) : take_v1(p);
+	return is_v2(p, data) ? check_v2(p) : check_v1(p);
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The header with which a front (HAProxy, nginx) says whom a TCP connection is from: the PROXY protocol, versions 1 (a
- * line of text) and 2 (bytes), as haproxy.org's proxy-protocol.txt has them. Pure; reads no further than the header's
- * last byte, since what follows is TLS and somebody else's.
+ * Parses the header in which a reverse proxy (a "front": HAProxy, nginx) names the client of a
+ * TCP connection: the PROXY protocol, versions 1 (text) and 2 (binary), as specified in
+ * haproxy.org's proxy-protocol.txt. It does no I/O, and consumes nothing after the header, since
+ * the following bytes belong to TLS.
  */
 #ifndef QUORATE_PROXYPROTO_H
 #define QUORATE_PROXYPROTO_H
@@ -17,7 +18,7 @@
 enum proxyproto_state {
 	PROXYPROTO_MORE,
 	PROXYPROTO_CLIENT, /* the connection is from `client` */
-	PROXYPROTO_FRONT,  /* from the front itself: a health check; or it does not know */
+	PROXYPROTO_FRONT,  /* from the front itself (a health check), or from an unknown client */
 	PROXYPROTO_BAD
 };
 
@@ -27,9 +28,9 @@ struct proxyproto {
 	struct in6_addr client; /* IPv4: mapped */
 };
 
-/* How many of the N bytes that come next, DATA, may be taken: at least 1, unless the header is complete or bad. */
+/* How many of the next N bytes, DATA, may be consumed: at least 1, unless the header is complete or bad. */
 size_t proxyproto_wants(const struct proxyproto *p, const unsigned char *data, size_t n);
-/* Takes as many of them as that says; N must not be more. */
-enum proxyproto_state proxyproto_take(struct proxyproto *p, const unsigned char *data, size_t n);
+/* Consumes N bytes, at most as many as proxyproto_wants() has returned. */
+enum proxyproto_state proxyproto_feed(struct proxyproto *p, const unsigned char *data, size_t n);
 
 #endif

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The operator's certificate, which other programs renew. The door looks at its files every few
- * seconds and takes new ones when they have not changed since the last look, so that it never meets
- * a certificate whose key is still on its way. Files that do not work change nothing.
+ * The operator's certificate, which other programs renew. The door polls its files every few
+ * seconds, and loads new ones only when they are unchanged since the previous poll, so that it
+ * never loads a certificate whose key is still being written. Invalid files change nothing.
  */
 #include "coordinator/door/internal.h"
 
@@ -13,7 +13,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define LOOK_MS 5000
+#define CERTIFICATE_POLL_MS 5000
 
 static void stamp_file(const char *path, struct file_stamp *out)
 {
@@ -48,13 +48,13 @@ static bool same_files(const struct file_stamp a[2], const struct file_stamp b[2
 	return true;
 }
 
-int public_certificate_take(struct door *d, const struct coordinator_conf *conf)
+int public_certificate_load(struct door *d, const struct coordinator_conf *conf)
 {
 	struct public_certificate *p = &d->public_certificate;
 
 	default_certificate_record(conf);
-	stamp_files(conf, p->taken);
-	memcpy(p->seen, p->taken, sizeof(p->seen));
+	stamp_files(conf, p->loaded);
+	memcpy(p->seen, p->loaded, sizeof(p->seen));
 	p->problem[0] = '\0';
 	if (door_tls_load_public(&d->tls, conf, p->problem) == 0)
 		return 0;
@@ -64,33 +64,33 @@ int public_certificate_take(struct door *d, const struct coordinator_conf *conf)
 	return -1;
 }
 
-void public_certificate_look(struct door *d)
+void public_certificate_poll(struct door *d)
 {
 	struct public_certificate *p = &d->public_certificate;
 	struct file_stamp now[2];
 
 	stamp_files(&d->c->conf, now);
-	bool settled = same_files(now, p->seen), taken = same_files(now, p->taken);
+	bool settled = same_files(now, p->seen), loaded = same_files(now, p->loaded);
 	memcpy(p->seen, now, sizeof(now));
-	if (taken || !settled || public_certificate_take(d, &d->c->conf) == -1)
+	if (loaded || !settled || public_certificate_load(d, &d->c->conf) == -1)
 		return;
 	log_info("door.certificate_renewed file=%s", log_quote(d->c->conf.door_certificate));
 	coordinator_set_join(d->c);
 }
 
-static void look_cb(void *arg)
+static void poll_cb(void *arg)
 {
 	struct door *d = arg;
 
-	public_certificate_look(d);
-	tick_set(&d->public_certificate.timer, LOOK_MS);
+	public_certificate_poll(d);
+	tick_set(&d->public_certificate.timer, CERTIFICATE_POLL_MS);
 }
 
 void public_certificate_start(struct door *d)
 {
-	timer_init(&d->public_certificate.timer, d->c->loop, look_cb, d);
-	tick_set(&d->public_certificate.timer, LOOK_MS);
-	(void)public_certificate_take(d, &d->c->conf);
+	timer_init(&d->public_certificate.timer, d->c->loop, poll_cb, d);
+	tick_set(&d->public_certificate.timer, CERTIFICATE_POLL_MS);
+	(void)public_certificate_load(d, &d->c->conf);
 }
 
 void public_certificate_stop(struct door *d)

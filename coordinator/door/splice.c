@@ -44,7 +44,7 @@ static bool is_done(const struct splice *s)
 	return s->far_ended && waiting(s->near) == 0;
 }
 
-static void tell_end(struct splice *s)
+static void propagate_end(struct splice *s)
 {
 	if (s->near_ended && waiting(s->far) == 0)
 		shutdown(bufferevent_getfd(s->far), SHUT_WR);
@@ -52,8 +52,8 @@ static void tell_end(struct splice *s)
 		s->done(s->arg);
 }
 
-/* Returns false when S is gone. */
-static bool move_up(struct splice *s)
+/* Returns false when S has been freed. */
+static bool forward_from_near(struct splice *s)
 {
 	if (s->meter && !s->meter(s->arg, bufferevent_get_input(s->near)))
 		return false;
@@ -63,7 +63,7 @@ static bool move_up(struct splice *s)
 
 static void near_read_cb(struct bufferevent *bev UNUSED, void *arg)
 {
-	(void)move_up(arg);
+	(void)forward_from_near(arg);
 }
 
 static void far_read_cb(struct bufferevent *bev, void *arg)
@@ -79,7 +79,7 @@ static void drained(struct splice *s, struct bufferevent *to, struct bufferevent
 	bufferevent_setwatermark(to, EV_WRITE, 0, 0);
 	if (!ended && !(from == s->near && s->held))
 		bufferevent_enable(from, EV_READ);
-	tell_end(s);
+	propagate_end(s);
 }
 
 static void near_write_cb(struct bufferevent *bev, void *arg)
@@ -104,12 +104,12 @@ static void near_event_cb(struct bufferevent *bev, short what, void *arg)
 		s->done(s->arg);
 		return;
 	}
-	if (!move_up(s))
+	if (!forward_from_near(s))
 		return;
 	bufferevent_disable(bev, EV_READ);
 	bufferevent_enable(bev, EV_WRITE);
 	s->near_ended = true;
-	tell_end(s);
+	propagate_end(s);
 }
 
 static void far_event_cb(struct bufferevent *bev, short what, void *arg)
@@ -146,7 +146,7 @@ bool splice_start(struct splice *s)
 	bufferevent_setwatermark(s->far, EV_READ, 0, 0);
 	bufferevent_enable(s->near, EV_WRITE | (s->held ? 0 : EV_READ));
 	bufferevent_enable(s->far, EV_READ | EV_WRITE);
-	if (!move_up(s))
+	if (!forward_from_near(s))
 		return false;
 	move(s->far, s->near);
 	return true;

@@ -6,7 +6,7 @@
  *
  * There are two certificates. Probes pin the key of the one that the door made for itself, so they
  * see this one, whatever happens to the other. The operator's certificate ("door.certificate") is for
- * everybody else: browsers, receivers' callbacks and clients of the API, which ask an authority.
+ * everybody else: browsers, receivers' callbacks and clients of the API, which verify against a CA.
  * With ACME, each host name has such a certificate, and the server name (SNI) selects it. A client of
  * the API that pins the door's key asks for it, by its pin (pin_ask()) or by the name DOOR_OWN_NAME.
  */
@@ -28,7 +28,7 @@
 #define ACME_ALPN        "acme-tls/1"
 #define SERVER_NAME_SIZE 256
 
-const char *door_tls_why(void)
+const char *door_tls_error(void)
 {
 	static char text[200];
 	unsigned long error = ERR_peek_last_error();
@@ -172,11 +172,11 @@ static SSL_CTX *load(struct door_tls *tls, const char *certificate, const char *
 	if (stat(key, &facts) == 0 && (facts.st_mode & S_IROTH))
 		permission_explain_shared(why, DOOR_WHY_SIZE, key, &facts);
 	else if (SSL_CTX_use_certificate_chain_file(context, certificate) != 1)
-		snprintf(why, DOOR_WHY_SIZE, "%.100s: %.120s", certificate, door_tls_why());
+		snprintf(why, DOOR_WHY_SIZE, "%.100s: %.120s", certificate, door_tls_error());
 	else if (SSL_CTX_use_PrivateKey_file(context, key, SSL_FILETYPE_PEM) != 1 ||
 		 SSL_CTX_check_private_key(context) != 1 ||
 		 pin_of_key(SSL_CTX_get0_privatekey(context), pin) == -1)
-		snprintf(why, DOOR_WHY_SIZE, "%.100s: %.120s", key, door_tls_why());
+		snprintf(why, DOOR_WHY_SIZE, "%.100s: %.120s", key, door_tls_error());
 	else
 		return context;
 	SSL_CTX_free(context);

@@ -28,7 +28,7 @@ bool unpinned_has(struct unpinned *d, const struct in6_addr *address)
 	return find(d, &network) != NULL;
 }
 
-/* When there is no room, the entry that was written longest ago goes. */
+/* When the table is full, the oldest entry is replaced. */
 void unpinned_add(struct unpinned *d, const struct in6_addr *address)
 {
 	struct in6_addr network = client_network(address);

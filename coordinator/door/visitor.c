@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * A visitor of the door, from its first byte to its end. What a stranger can take is bounded at every step:
+ * A visitor of the door, from its first byte to its end. The resources of a stranger are bounded at every step:
  *
  *   SILENT     a descriptor and a timer; TLS begins with the first byte
  *   HANDSHAKE  HANDSHAKES_PER_TURN begin in TURN_MS, so that a flood of hellos cannot delay votes
- *   then       by ALPN: a link says its preface (link.c), everybody else is spliced to the API
+ *   then       by ALPN: a link sends its preface (link.c), everybody else is spliced to the API
  *
- * The API bounds its own connections and drops the idle; API_SHARE of them leaves places for local programs.
+ * The API bounds its own connections and drops the idle; API_SHARE of them leaves room for local programs.
  */
 #include "coordinator/door/internal.h"
 
@@ -29,7 +29,7 @@
 #include <utlist.h>
 
 #define HANDSHAKE_MS        5000
-#define LAST_WORDS_MS       1000
+#define FINAL_RESPONSE_MS   1000
 #define LINGER_MS           10000
 #define API_SHARE           192 /* of the API's 256 */
 #define STRANGER_READ_BYTES 4096
@@ -47,7 +47,7 @@ const char *visitor_address(const struct visitor *v)
 	return text;
 }
 
-static size_t *client_network(struct door *d, enum visitor_phase phase)
+static size_t *phase_counter(struct door *d, enum visitor_phase phase)
 {
 	if (phase == VISITOR_API)
 		return &d->counts.api;
@@ -57,16 +57,16 @@ static size_t *client_network(struct door *d, enum visitor_phase phase)
 
 void visitor_set_phase(struct visitor *v, enum visitor_phase phase)
 {
-	--*client_network(v->door, v->phase);
-	++*client_network(v->door, phase);
+	--*phase_counter(v->door, v->phase);
+	++*phase_counter(v->door, phase);
 	v->phase = phase;
 }
 
 /*
- * Sends the end of our bytes. This is possible only between two TLS records; in the middle of one
- * it would look like an error.
+ * Sends TLS close_notify. This is possible only between two TLS records; in the middle of one it
+ * would look like an error.
  */
-static void say_goodbye(struct visitor *v)
+static void send_close_notify(struct visitor *v)
 {
 	SSL *ssl = v->near ? bufferevent_openssl_get_ssl(v->near) : NULL;
 
@@ -94,14 +94,14 @@ void visitor_end(struct visitor *v, enum door_end why)
 	if (linked)
 		log_info("door.unlinked probe=%s stream=%s address=%s why=%s", log_quote(v->probe),
 			link_stream_names[v->stream], visitor_address(v), door_end_names[why]);
-	--*client_network(d, v->phase);
+	--*phase_counter(d, v->phase);
 	d->counts.ended[why]++;
 	DL_DELETE(d->visitors, v);
 	if (v->phase == VISITOR_SILENT)
 		loop_fd_clear(&v->first_byte);
 	timer_clear(&v->deadline);
 	timer_clear(&v->hold);
-	say_goodbye(v);
+	send_close_notify(v);
 	free_connection(v->near);
 	free_connection(v->far);
 	if (v->fd != -1)
@@ -126,14 +126,14 @@ static void deadline_cb(void *arg)
 	struct visitor *v = arg;
 
 	if (v->phase == VISITOR_LINKED)
-		link_look(v);
+		link_check_silence(v);
 	else if (v->phase == VISITOR_JOINING && v->door->handover)
-		handover_late(v);
+		handover_timed_out(v);
 	else
 		visitor_end(v, v->phase == VISITOR_LEAVING ? v->why : DOOR_END_LATE);
 }
 
-/* ---- last words */
+/* ---- the final response */
 
 static void discard_cb(struct bufferevent *bev, void *arg UNUSED)
 {
@@ -143,40 +143,40 @@ static void discard_cb(struct bufferevent *bev, void *arg UNUSED)
 }
 
 /*
- * The last words are written. What still arrives is thrown away until the peer closes, since
- * closing now would reset the connection and could destroy them on their way.
+ * The final response is written. Further input is discarded until the peer closes, since closing
+ * now would reset the connection, and the peer could lose the response.
  */
-static void said_cb(struct bufferevent *bev, void *arg)
+static void response_sent_cb(struct bufferevent *bev, void *arg)
 {
 	struct visitor *v = arg;
 
-	say_goodbye(v);
+	send_close_notify(v);
 	shutdown(bufferevent_getfd(bev), SHUT_WR);
 }
 
-static void left_cb(struct bufferevent *bev UNUSED, short what UNUSED, void *arg)
+static void peer_closed_cb(struct bufferevent *bev UNUSED, short what UNUSED, void *arg)
 {
 	struct visitor *v = arg;
 
 	visitor_end(v, v->why);
 }
 
-void visitor_leave(struct visitor *v, const void *words, size_t size_bytes, enum door_end why)
+void visitor_leave(struct visitor *v, const void *response, size_t size_bytes, enum door_end why)
 {
 	visitor_set_phase(v, VISITOR_LEAVING);
 	v->why = why;
 	if (v->far)
 		bufferevent_free(v->far);
 	v->far = NULL;
-	timer_set(&v->deadline, LAST_WORDS_MS);
-	bufferevent_setcb(v->near, discard_cb, said_cb, left_cb, v);
+	timer_set(&v->deadline, FINAL_RESPONSE_MS);
+	bufferevent_setcb(v->near, discard_cb, response_sent_cb, peer_closed_cb, v);
 	bufferevent_setwatermark(v->near, EV_READ, 0, 0);
 	bufferevent_enable(v->near, EV_READ | EV_WRITE);
 	discard_cb(v->near, v);
-	bufferevent_write(v->near, words, size_bytes);
+	bufferevent_write(v->near, response, size_bytes);
 }
 
-/* ---- to where they belong */
+/* ---- connecting to the backend */
 
 /*
  * Opens a unix socket under a name that the kernel chooses. No other program can use the name
@@ -274,13 +274,13 @@ static bool is_link(struct visitor *v)
 	return size == strlen(PREFACE_ALPN) && memcmp(name, PREFACE_ALPN, size) == 0;
 }
 
-void visitor_refused_certificate(struct visitor *v, bool asks_authority)
+void visitor_rejected_certificate(struct visitor *v, bool uses_ca)
 {
 	struct door *d = v->door;
 
 	if (!v->offers_link || !door_public_pin(d))
 		return;
-	if (v->sees_public && !asks_authority)
+	if (v->sees_public && !uses_ca)
 		unpinned_remove(&d->unpinned, &v->address);
 	else
 		unpinned_add(&d->unpinned, &v->address);
@@ -289,7 +289,7 @@ void visitor_refused_certificate(struct visitor *v, bool asks_authority)
 			v->sees_public ? "operator" : "own");
 }
 
-/* Whether the handshake failed with a word of the client's (an alert of TLS) about our certificate. */
+/* Whether the handshake failed with a TLS alert from the client about our certificate. */
 static bool is_about_certificate(unsigned long error)
 {
 	switch (ERR_GET_REASON(error)) {
@@ -310,9 +310,10 @@ static void handshake_cb(struct bufferevent *bev, short what, void *arg)
 
 	if (!(what & BEV_EVENT_CONNECTED)) {
 		unsigned long error;
-		while ((error = bufferevent_get_openssl_error(bev))) /* strangers' are not logged */
+		while ((error = bufferevent_get_openssl_error(
+				bev))) /* errors of strangers are not logged */
 			if (is_about_certificate(error))
-				visitor_refused_certificate(v, true);
+				visitor_rejected_certificate(v, true);
 		visitor_end(v, DOOR_END_HANDSHAKE);
 	} else if (v->validates) { /* the handshake was all that the CA wanted */
 		visitor_end(v, DOOR_END_CLOSED);
@@ -345,24 +346,24 @@ void visitor_begin_handshake(struct visitor *v)
 	bufferevent_enable(v->near, EV_READ | EV_WRITE);
 }
 
-/* A client that speaks HTTP without TLS gets one answer, which says what to do instead. */
-static void turn_away(struct visitor *v)
+/* A client that speaks HTTP without TLS gets one response, which says what to do instead. */
+static void reject_plaintext(struct visitor *v)
 {
-	static const char words[] = "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\n"
-				    "Content-Length: 40\r\nConnection: close\r\n\r\n"
-				    "This port speaks TLS 1.3: use https://.\n";
+	static const char response[] = "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\n"
+				       "Content-Length: 40\r\nConnection: close\r\n\r\n"
+				       "This port speaks TLS 1.3: use https://.\n";
 	char thrown_away[STRANGER_READ_BYTES];
 
 	if (recv(v->fd, thrown_away, sizeof(thrown_away), MSG_DONTWAIT) > 0)
-		(void)send(v->fd, words, sizeof(words) - 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+		(void)send(v->fd, response, sizeof(response) - 1, MSG_DONTWAIT | MSG_NOSIGNAL);
 	visitor_end(v, DOOR_END_PLAIN);
 }
 
 /*
- * Reads the front's PROXY header and no byte behind it. Returns false when it is not complete yet,
- * or when V is gone.
+ * Reads the front's PROXY header, and no byte after it. Returns false if it is not complete yet,
+ * or if V has been freed.
  */
-static bool take_front(struct visitor *v)
+static bool read_proxy_header(struct visitor *v)
 {
 	enum proxyproto_state state = PROXYPROTO_MORE;
 	unsigned char bytes[PROXYPROTO_MAX];
@@ -378,7 +379,7 @@ static bool take_front(struct visitor *v)
 			visitor_end(v, DOOR_END_CLOSED);
 			return false;
 		}
-		state = proxyproto_take(v->front, bytes, (size_t)n);
+		state = proxyproto_feed(v->front, bytes, (size_t)n);
 	}
 	if (state == PROXYPROTO_CLIENT)
 		v->address = v->front->client;
@@ -404,7 +405,7 @@ static void first_byte_cb(void *arg, int fd, int what UNUSED)
 	unsigned char byte;
 	ssize_t n;
 
-	if (v->front && !take_front(v))
+	if (v->front && !read_proxy_header(v))
 		return;
 	n = recv(fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT);
 	if (n == -1 && (errno == EAGAIN || errno == EINTR))
@@ -412,7 +413,7 @@ static void first_byte_cb(void *arg, int fd, int what UNUSED)
 	if (n <= 0) {
 		visitor_end(v, DOOR_END_CLOSED);
 	} else if (byte != 0x16) { /* a TLS record of the handshake */
-		turn_away(v);
+		reject_plaintext(v);
 	} else if (v->door->handshakes_left > 0) {
 		visitor_begin_handshake(v);
 	} else {
@@ -421,7 +422,7 @@ static void first_byte_cb(void *arg, int fd, int what UNUSED)
 	}
 }
 
-/* ---- its beginning */
+/* ---- creating a visitor */
 
 static struct visitor *add_visitor(struct door *d, const struct in6_addr *address)
 {
@@ -433,7 +434,7 @@ static struct visitor *add_visitor(struct door *d, const struct in6_addr *addres
 	d->counts.strangers++;
 	DL_APPEND(d->visitors, v);
 	timer_init(&v->deadline, d->c->loop, deadline_cb, v);
-	timer_init(&v->hold, d->c->loop, link_go_on, v);
+	timer_init(&v->hold, d->c->loop, link_resume, v);
 	return v;
 }
 

@@ -19,7 +19,7 @@ static enum proxyproto_state read_all(
 		size_t n = size_bytes - *taken < step ? size_bytes - *taken : step;
 		n = proxyproto_wants(p, data + *taken, n);
 		ensure(n > 0);
-		state = proxyproto_take(p, data + *taken, n);
+		state = proxyproto_feed(p, data + *taken, n);
 		*taken += n;
 	}
 	ensure(state != PROXYPROTO_MORE || *taken < PROXYPROTO_MAX);

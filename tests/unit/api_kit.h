@@ -287,7 +287,7 @@ const char *door_certificate_problem(const struct door *d UNUSED)
 	return NULL;
 }
 
-bool door_asks_authority(const struct door *d UNUSED, uint32_t probe_key UNUSED)
+bool door_probe_uses_ca(const struct door *d UNUSED, uint32_t probe_key UNUSED)
 {
 	return false;
 }

@@ -820,23 +820,23 @@ static void renewed_files_are_noticed(void **state)
 	char first[PIN_SIZE], second[PIN_SIZE];
 
 	strcpy(first, take_public(w, &files));
-	public_certificate_look(w->c.door);
+	public_certificate_poll(w->c.door);
 	strcpy(second, write_public(w, &files));
-	public_certificate_look(w->c.door); /* they may still be changing */
+	public_certificate_poll(w->c.door); /* they may still be changing */
 	expect_seen(w, 1, NULL, NULL, first);
-	public_certificate_look(w->c.door);
+	public_certificate_poll(w->c.door);
 	expect_seen(w, 1, NULL, NULL, second);
 	assert_null(door_certificate_problem(w->c.door));
 	/* a broken file leaves the certificate in use, and is told */
 	assert_int_equal(truncate(files.certificate, 100), 0);
-	public_certificate_look(w->c.door);
+	public_certificate_poll(w->c.door);
 	assert_null(door_certificate_problem(w->c.door));
-	public_certificate_look(w->c.door);
+	public_certificate_poll(w->c.door);
 	assert_non_null(strstr(door_certificate_problem(w->c.door), "public.pem"));
 	expect_seen(w, 1, NULL, NULL, second);
 	strcpy(first, write_public(w, &files));
-	public_certificate_look(w->c.door);
-	public_certificate_look(w->c.door);
+	public_certificate_poll(w->c.door);
+	public_certificate_poll(w->c.door);
 	expect_seen(w, 1, NULL, NULL, first);
 	assert_null(door_certificate_problem(w->c.door));
 }

@@ -90,7 +90,7 @@ static void every_header_however_it_is_cut(void **state)
 				size_t n = size - at < step ? size - at : step;
 				n = proxyproto_wants(&p, bytes + at, n);
 				assert_true(n > 0);
-				got = proxyproto_take(&p, bytes + at, n);
+				got = proxyproto_feed(&p, bytes + at, n);
 				at += n;
 			}
 			if (got != table[i].state)
@@ -116,7 +116,7 @@ static void no_header_is_endless(void **state)
 	for (; got == PROXYPROTO_MORE && n < 2000; n++) {
 		byte = n < 14 ? (unsigned char)"PROXY UNKNOWN "[n] : 'x';
 		assert_int_equal(proxyproto_wants(&p, &byte, 1), 1);
-		got = proxyproto_take(&p, &byte, 1);
+		got = proxyproto_feed(&p, &byte, 1);
 	}
 	assert_int_equal(got, PROXYPROTO_BAD);
 	assert_int_equal(n, PROXYPROTO_V1_MAX);
