@@ -19,9 +19,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LINK_LASTS_MS (INT64_C(14) * 86400000)
+#define LINK_LIFETIME_MS (INT64_C(14) * 86400000)
 
-/* Whether the messages of a channel are for customers; its type has the key `audience` then, whose second value means this. */
+/* Whether the messages of a channel are for customers: its type has the key `audience`, and that has its second value. */
 static bool is_for_customers(const struct schema_form *options)
 {
 	for (size_t i = 0; i < options->schema->n_fields; i++) {
@@ -33,8 +33,8 @@ static bool is_for_customers(const struct schema_form *options)
 	return false;
 }
 
-/* Whether a route says that customers may acknowledge the alert of MESSAGE by the messages of C. */
-static bool lets_customers(const struct channel *c, const json_t *message)
+/* Whether a route permits customers to acknowledge the alert of MESSAGE through the messages of C. */
+static bool customers_may_acknowledge(const struct channel *c, const json_t *message)
 {
 	const json_t *alert = json_object_get(message, "data"),
 		     *receivers = json_object_get(alert, "receivers");
@@ -46,19 +46,19 @@ static bool lets_customers(const struct channel *c, const json_t *message)
 
 /* ---- which alerts */
 
-/* The same as lets_customers() for the alert CASE_ID, by the newest message about it that B sends. */
-static bool newest_lets_customers(const struct bundle *b, const char *case_id)
+/* Like customers_may_acknowledge() for the alert CASE_ID, by the newest message about it that B sends. */
+static bool customers_may_acknowledge_case(const struct bundle *b, const char *case_id)
 {
 	size_t i = 0;
 	while (i < b->n && strcmp(b->queue[i]->first->content->facts.case_id, case_id) != 0)
 		i++;
 	json_t *newest = i < b->n ? due_message(b->queue[i]) : NULL;
-	bool lets = lets_customers(b->channel, newest);
+	bool lets = customers_may_acknowledge(b->channel, newest);
 	json_decref(newest);
 	return lets;
 }
 
-/* The cases that DIGEST lists, and that need somebody. CUSTOMER: only those that customers may acknowledge. */
+/* The cases that DIGEST lists, and that are still open. CUSTOMER: only those that customers may acknowledge. */
 static json_t *list_cases(const struct bundle *b, const json_t *digest, bool customer)
 {
 	json_t *out = json_array();
@@ -67,7 +67,7 @@ static json_t *list_cases(const struct bundle *b, const json_t *digest, bool cus
 	json_array_foreach (json_object_get(digest, "alerts"), i, item) {
 		const char *case_id = member_text(item, "case");
 		if (case_id && alert_view_of(item).state == ALERT_OPEN &&
-			(!customer || newest_lets_customers(b, case_id)))
+			(!customer || customers_may_acknowledge_case(b, case_id)))
 			json_array_append_new(out, json_string(case_id));
 	}
 	return out;
@@ -88,7 +88,7 @@ static json_t *choose_alerts(const struct delivery_queue *queue, bool customer)
 	if (!queue->alert[0] || alert_view_of(data).state != ALERT_OPEN ||
 		(type != EVENT_OPENED && type != EVENT_CHANGED && type != EVENT_REMINDER &&
 			type != EVENT_ACKNOWLEDGED) ||
-		(customer && !lets_customers(queue->channel, queue->message)))
+		(customer && !customers_may_acknowledge(queue->channel, queue->message)))
 		return NULL;
 	return json_pack("{s:s}", "alert", queue->alert);
 }
@@ -110,7 +110,7 @@ static void permit_causes(const struct delivery_queue *queue, json_t *details)
 	json_decref(counted);
 }
 
-/* DETAILS say what the link may acknowledge. Whoever uses it does that in the name of the channel. */
+/* DETAILS say what the link may acknowledge. An acknowledgement through it is recorded under the name of the channel. */
 static char *make_link(
 	const struct channel *c, struct store_batch *b, json_t *details, bool customer)
 {
@@ -121,13 +121,14 @@ static char *make_link(
 	json_object_set_new(details, "customer", json_boolean(customer));
 	free(by);
 	char *owner = slash ? mem_strndup(c->name, (size_t)(slash - c->name)) : NULL;
-	const struct secret_url_use use = {"ack", details, clock_wall_ms() + LINK_LASTS_MS, owner};
+	const struct secret_url_use use = {
+		"ack", details, clock_wall_ms() + LINK_LIFETIME_MS, owner};
 	bool added = secret_urls_add(c->notify->links, b, &use, secret);
 	free(owner);
 	return added ? mem_strdup(secret) : NULL;
 }
 
-/* Whoever is called on the phone presses a key instead. */
+/* A phone call gets no link, because the person presses a key instead. */
 void ack_link_add(struct delivery_queue *queue, struct store_batch *b)
 {
 	const struct channel *c = queue->channel;

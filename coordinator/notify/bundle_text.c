@@ -19,9 +19,9 @@
 #define TEXT_MAX_BYTES   65536
 
 /* The buffer cannot overflow, because LISTED_MAX_BYTES is far below its limit. */
-#define say(text, ...) ensure(buf_printf((text), __VA_ARGS__) == 0)
+#define append_text(text, ...) ensure(buf_printf((text), __VA_ARGS__) == 0)
 
-/* What the list says of ALERT; a new reference. */
+/* The list's entry for ALERT; a new reference. */
 static json_t *list_entry(const json_t *alert)
 {
 	static const char *const members[] = {
@@ -49,7 +49,7 @@ static bool list_add(json_t *list, struct buf *text, const json_t *document,
 		return false;
 	}
 	*used_bytes += size_bytes;
-	say(text, "%s%s (%s)", json_array_size(list) > 0 ? ", " : "", name ? name : "?",
+	append_text(text, "%s%s (%s)", json_array_size(list) > 0 ? ", " : "", name ? name : "?",
 		id ? id : "?");
 	json_array_append_new(list, entry);
 	return true;
@@ -75,7 +75,7 @@ static json_t *list_all(const char *const *body, size_t n, struct buf *text)
 	return list;
 }
 
-/* Where all of them are, from the URL of one: ".../alerts/K7F-2QX". A new reference. */
+/* The URL of the list of alerts, derived from the URL of one: ".../alerts/K7F-2QX". A new reference. */
 static json_t *list_url(const char *url)
 {
 	const char *slash = url ? strrchr(url, '/') : NULL;
@@ -85,17 +85,19 @@ static json_t *list_url(const char *url)
 
 static void text_begin(struct buf *text, size_t n, const char *organization, bool closed)
 {
-	say(text, "%zu monitors of %s are %s: ", n, organization, closed ? "up again" : "down");
+	append_text(
+		text, "%zu monitors of %s are %s: ", n, organization, closed ? "up again" : "down");
 }
 
 static void text_end(struct buf *text, size_t more, int64_t held_ms, const char *url)
 {
 	if (more > 0)
-		say(text, " and %zu more", more);
-	say(text, ". So many changed at once that each was checked again before this notification");
+		append_text(text, " and %zu more", more);
+	append_text(text,
+		". So many changed at once that each was checked again before this notification");
 	if (held_ms > 0)
-		say(text, ", for up to %lld s", (long long)(held_ms + 999) / 1000);
-	say(text, ".%s%s", url ? " " : "", url ? url : "");
+		append_text(text, ", for up to %lld s", (long long)(held_ms + 999) / 1000);
+	append_text(text, ".%s%s", url ? " " : "", url ? url : "");
 }
 
 char *bundle_compose(const char *const *body, size_t n, int64_t held_ms)

@@ -51,7 +51,7 @@ static void destroy(struct bundle *b)
 	free(b);
 }
 
-/* Takes all messages out of B, and B out of its channel. The queues stay as they are. */
+/* Removes all messages from B, and B from its channel. The queues stay as they are. */
 static void detach(struct bundle *b)
 {
 	for (size_t i = 0; i < b->n; i++) {
@@ -69,7 +69,7 @@ void bundle_free(struct bundle *b)
 
 	detach(b);
 	for (size_t i = 0; i < n; i++)
-		delivery_queue_go_on(b->queue[i]);
+		delivery_queue_advance(b->queue[i]);
 	destroy(b);
 }
 
@@ -98,7 +98,7 @@ void bundles_free_orphans(struct notify *n)
 
 /* ---- gathering */
 
-static void gather_on(struct bundle *b)
+static void extend_gathering(struct bundle *b)
 {
 	const struct gather_times *times = &b->channel->notify->gather;
 	int64_t left_ms = b->began_at_ms + times->max_ms - clock_now_ms();
@@ -138,7 +138,7 @@ bool bundle_gather(struct delivery_queue *queue)
 		b->began_at_ms = clock_now_ms();
 	}
 	bundle_add(b, queue);
-	gather_on(b);
+	extend_gathering(b);
 	return true;
 }
 
@@ -148,7 +148,7 @@ static void on_committed(void *arg, enum store_error error UNUSED)
 {
 	struct bundle *b = arg;
 
-	/* If the store is broken, the bundle is sent all the same. */
+	/* If the store is broken, the bundle is sent anyway. */
 	b->committing = false;
 	if (!b->channel) {
 		DL_DELETE(b->notify->orphans, b);
@@ -160,7 +160,7 @@ static void on_committed(void *arg, enum store_error error UNUSED)
 }
 
 /* Only one message came: it is sent as usual, and waits for no other. */
-static void go_alone(struct bundle *b)
+static void send_unbundled(struct bundle *b)
 {
 	struct delivery_queue *queue = b->queue[0];
 
@@ -291,7 +291,7 @@ void bundle_commit(void *arg)
 	if (b->digest)
 		digests_merge_failed(b->channel);
 	if (b->n == 1 && (!b->digest || delivery_queue_count_ready(b->queue[0]) == 1)) {
-		go_alone(b);
+		send_unbundled(b);
 		return;
 	}
 	qsort(b->queue, b->n, sizeof(struct delivery_queue *), by_number);
@@ -337,8 +337,8 @@ bool bundle_leads(const struct delivery_queue *queue)
 	return queue->bundle->committed && queue->bundle->queue[0] == queue;
 }
 
-/* Whether all messages of B are the first ones of their alerts, have one topic, and so can be told as a mass flip. */
-static bool is_mass(const struct bundle *b)
+/* Whether all messages of B are the first ones of their alerts, have one topic, and so can be reported as a mass flip. */
+static bool is_mass_flip(const struct bundle *b)
 {
 	const char *topic = b->queue[0]->first->topic;
 
@@ -382,7 +382,7 @@ json_t *bundle_message(struct bundle *b)
 	if (!b->message) {
 		/* The channel may have another name after a restart, so the name is no part of the key. */
 		mem_set(&b->key, id_format(&b->id, text));
-		b->message = is_mass(b) ? mass_message(b) : digest_message(b);
+		b->message = is_mass_flip(b) ? mass_message(b) : digest_message(b);
 	}
 	return json_deep_copy(b->message);
 }

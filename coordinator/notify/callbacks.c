@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Finds the call that a receiver asks about, and tells it which keys do something. Few calls are under way at a time, so they are
- * tried one by one.
+ * Finds the call that a provider's callback is about, and determines which keys the call offers. Few calls are in progress at a time, so the search is linear.
  *
  * While a call lasts, a link (registry/secret_urls.h) with its secret stores what it is about:
  *
@@ -26,12 +25,12 @@
 #include <string.h>
 #include <utlist.h>
 
-#define CALL_LINK     "call"
-#define CALL_OWNER    "/calls" /* no organization has this name */
-#define CALL_LASTS_MS INT64_C(600000)
-/* A call has not ended by itself for so long after it was placed: it rings, and its text is played twice. */
+#define CALL_LINK             "call"
+#define CALL_OWNER            "/calls" /* no organization has this name */
+#define CALL_LINK_LIFETIME_MS INT64_C(600000)
+/* The usual length of a call: it rings, and its text is played twice. */
 #define CALL_USUAL_MS INT64_C(60000)
-/* The planner is asked about so many alerts of a call, which takes some milliseconds. */
+/* The most alerts of a call that the planner is queried about, which takes some milliseconds. */
 #define SAMPLE_MAX 100
 
 struct resumed_call {
@@ -79,13 +78,13 @@ static bool has_action(const struct notify *n, const char *case_id)
 	alert_init(&request.alert);
 	for (const struct channel *c = n->channels; c; c = c->next)
 		if (c->conf && c->type && c->type->reach == REACH_PROGRAM && !c->type->repeat_ms &&
-			channel_hears(c, &request) &&
+			channel_accepts_event(c, &request) &&
 			n->planner.has_notified(n->planner.arg, case_id, c->name))
 			return true;
 	return false;
 }
 
-/* Passing alerts on ends the calls about all of them, so each one that needs somebody has to have a next step. */
+/* Passing alerts on ends the calls about all of them, so each one that still needs attention must have a next step. */
 static struct call_offer offer_of(const void *arg)
 {
 	const struct call_subject *s = arg;
@@ -116,7 +115,7 @@ enum callback_verdict callback_try(const struct channel_type *type, struct deliv
 	return d && type->answer ? type->answer(d, callback, out) : CALLBACK_UNKNOWN;
 }
 
-static enum callback_verdict ask(const struct channel_type *type, struct delivery *d,
+static enum callback_verdict dispatch_callback(const struct channel_type *type, struct delivery *d,
 	const struct call_subject *s, struct callback callback, struct callback_reaction *out)
 {
 	callback.offer = offer_of;
@@ -157,7 +156,7 @@ void callbacks_store_call(
 	json_t *record = json_pack("{s:o, s:s, s:o, s:O}", "id", json_id(&id), "channel",
 		s.queue->channel->name, "alerts", cases_of(&s, SIZE_MAX), "memo", resume_data);
 	const struct secret_url_use use = {
-		CALL_LINK, record, clock_wall_ms() + CALL_LASTS_MS, CALL_OWNER};
+		CALL_LINK, record, clock_wall_ms() + CALL_LINK_LIFETIME_MS, CALL_OWNER};
 	struct store_batch *b = store_batch_new(n->store);
 
 	secret_urls_put(n->links, b, &id, &use, secret);
@@ -240,7 +239,7 @@ void callbacks_close(struct notify *n)
 
 /* ---- requests */
 
-static enum callback_verdict ask_attempts(
+static enum callback_verdict dispatch_to_attempts(
 	struct notify *n, const struct callback *callback, struct callback_reaction *out)
 {
 	enum callback_verdict verdict = CALLBACK_UNKNOWN;
@@ -250,13 +249,13 @@ static enum callback_verdict ask_attempts(
 			continue;
 		for (const struct delivery_queue *queue = c->queues;
 			queue && verdict == CALLBACK_UNKNOWN; queue = queue->hh.next)
-			verdict = ask(c->type, queue->sending,
+			verdict = dispatch_callback(c->type, queue->sending,
 				&(struct call_subject){n, c->name, queue, NULL}, *callback, out);
 	}
 	return verdict;
 }
 
-static enum callback_verdict ask_stored(
+static enum callback_verdict dispatch_to_stored_call(
 	struct notify *n, const struct callback *callback, struct callback_reaction *out)
 {
 	json_t *record = n->links ? secret_urls_find(n->links, CALL_LINK, callback->secret) : NULL;
@@ -264,7 +263,8 @@ static enum callback_verdict ask_stored(
 	const struct channel *c = channel_find(n, value_text(record, "channel", ""));
 	const struct call_subject s = {n, c ? c->name : "", NULL, record};
 	enum callback_verdict verdict =
-		call ? ask(call->type, call->delivery, &s, *callback, out) : CALLBACK_UNKNOWN;
+		call ? dispatch_callback(call->type, call->delivery, &s, *callback, out)
+		     : CALLBACK_UNKNOWN;
 
 	json_decref(record);
 	return verdict;
@@ -274,9 +274,9 @@ enum callback_verdict notify_answer(
 	struct notify *n, const struct callback *callback, struct callback_reaction *out)
 {
 	memset(out, 0, sizeof(*out));
-	enum callback_verdict verdict = ask_attempts(n, callback, out);
+	enum callback_verdict verdict = dispatch_to_attempts(n, callback, out);
 
 	if (verdict == CALLBACK_UNKNOWN)
-		verdict = trials_answer(n, callback, out);
-	return verdict == CALLBACK_UNKNOWN ? ask_stored(n, callback, out) : verdict;
+		verdict = trials_handle_callback(n, callback, out);
+	return verdict == CALLBACK_UNKNOWN ? dispatch_to_stored_call(n, callback, out) : verdict;
 }

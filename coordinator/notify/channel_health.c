@@ -8,10 +8,10 @@
 #include <stdio.h>
 #include <string.h>
 
-static void tell_operator(struct channel *c, const char *why)
+static void notify_operator(struct channel *c, const char *why)
 {
 	const struct notify *n = c->notify;
-	c->trouble_told = why && n->on_trouble;
+	c->trouble_reported = why && n->on_trouble;
 	if (n->on_trouble)
 		n->on_trouble(n->arg, c->name, why);
 }
@@ -19,10 +19,10 @@ static void tell_operator(struct channel *c, const char *why)
 void channel_report_trouble(struct channel *c)
 {
 	int64_t lasted_ms = clock_now_ms() - c->trouble_since_ms;
-	if (c->trouble[0] && !c->trouble_told &&
+	if (c->trouble[0] && !c->trouble_reported &&
 		(!c->state || c->rejections >= REJECTIONS_MAX ||
 			lasted_ms >= c->notify->times->tell_ms))
-		tell_operator(c, c->trouble);
+		notify_operator(c, c->trouble);
 }
 
 void channel_set_trouble(struct channel *c, const char *why)
@@ -32,8 +32,8 @@ void channel_set_trouble(struct channel *c, const char *why)
 	if (!why && c->trouble[0]) {
 		c->trouble[0] = '\0';
 		log_info("notify.recovered channel=%s", log_quote(c->name));
-		if (c->trouble_told)
-			tell_operator(c, NULL);
+		if (c->trouble_reported)
+			notify_operator(c, NULL);
 	}
 	if (!why)
 		return;
@@ -59,7 +59,7 @@ void notify_resume_trouble(struct notify *n, const char *channel, const char *wh
 	struct channel *c = channel_find(n, channel);
 	if (!c || c->trouble[0] || strcmp(c->name, channel) != 0)
 		return;
-	c->trouble_told = true;
+	c->trouble_reported = true;
 	channel_set_trouble(c, why);
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Test messages that an operator sends through a channel. They go to the receiver at once, past the outbox: nothing is
- * stored or tried again, and the answer is reported as it is. A receiver that would keep the test open as an incident gets a
+ * Test messages that an operator sends through a channel. They are sent at once and bypass the outbox: nothing is stored or retried, and the response is reported as it is. A receiver that would keep the test open as an incident gets a
  * second message, which ends it.
  */
 #include "coordinator/notify/notify_internal.h"
@@ -66,7 +65,7 @@ void trials_free(struct notify *n)
 	}
 }
 
-enum callback_verdict trials_answer(
+enum callback_verdict trials_handle_callback(
 	struct notify *n, const struct callback *callback, struct callback_reaction *out)
 {
 	enum callback_verdict verdict = CALLBACK_UNKNOWN;
@@ -98,7 +97,7 @@ static json_t *make_body(const struct trial *t)
 		t->quiet ? json_true() : NULL);
 }
 
-static void on_answer(void *arg, const struct delivery_result *result);
+static void on_step_done(void *arg, const struct delivery_result *result);
 
 /* NULL: C does not need this step. */
 static struct delivery *start_step(struct trial *t, const struct channel *c)
@@ -106,16 +105,16 @@ static struct delivery *start_step(struct trial *t, const struct channel *c)
 	char id[ID_TEXT_SIZE];
 	if (t->step == TRIAL_VERIFY)
 		return c->type->verify
-			       ? c->type->verify(c->state, c->conf->timeout_ms, on_answer, t)
+			       ? c->type->verify(c->state, c->conf->timeout_ms, on_step_done, t)
 			       : NULL;
-	/* A receiver that needs repetitions forgets the test by itself. */
+	/* A receiver that needs repetitions lets the test expire by itself. */
 	if (t->step == TRIAL_ENDING && (!channel_is_single(c) || c->type->repeat_ms))
 		return NULL;
 	struct id event = id_new();
 	char *key = message_key(id_format(&event, id), t->channel);
 	struct outgoing out = {
 		.key = key, .message = make_body(t), .timeout_ms = c->conf->timeout_ms};
-	struct delivery *d = c->type->start(c->state, &out, on_answer, t);
+	struct delivery *d = c->type->start(c->state, &out, on_step_done, t);
 	ensure(d || t->step == TRIAL_ENDING); /* every audience may see a test */
 	json_decref(out.message);
 	free(key);
@@ -137,7 +136,7 @@ static void advance(struct trial *t)
 	finish(t, NULL);
 }
 
-static void on_answer(void *arg, const struct delivery_result *result)
+static void on_step_done(void *arg, const struct delivery_result *result)
 {
 	struct trial *t = arg;
 	t->delivery = NULL;
@@ -159,7 +158,7 @@ static void on_answer(void *arg, const struct delivery_result *result)
 	free(error);
 }
 
-/* Takes DRAFT, which may be NULL. */
+/* Takes ownership of DRAFT, which may be NULL. */
 static void start(const struct channel *c, struct trial_draft *draft, bool quiet,
 	notify_tried_fn done, void *arg)
 {

@@ -11,8 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TIMEOUT_MS 8000  /* shorter than the shortest interval, so that no request is left out */
-#define WORKED_MS  30000 /* the coordinator does not work if this is longer ago */
+#define TIMEOUT_MS 8000 /* shorter than the shortest interval, so that no request is left out */
+#define HEALTHY_WITHIN_MS                                                                          \
+	30000 /* the coordinator counts as unhealthy after this long without progress */
 
 struct service {
 	struct deadman *all;
@@ -54,11 +55,11 @@ static int check_url(const void *value, const char **why)
 {
 	const char *url = *(char *const *)value;
 	char *scheme = url ? part_of(url, CURLUPART_SCHEME) : NULL;
-	bool fine = !url || (scheme && strncmp(scheme, "http", 4) == 0);
+	bool valid = !url || (scheme && strncmp(scheme, "http", 4) == 0);
 
 	free(scheme);
 	*why = "an http:// or https:// URL";
-	return fine ? 0 : -1;
+	return valid ? 0 : -1;
 }
 
 // clang-format off
@@ -74,8 +75,8 @@ const struct schema deadman_conf_schema = {.name = "heartbeat", .fields = heartb
 
 /* ---- requests */
 
-/* PROBLEM is taken; NULL: the service has taken the request. A change is logged once. */
-static void note(struct service *b, char *problem)
+/* Takes ownership of PROBLEM, which is NULL if the request succeeded. A change is logged once. */
+static void record_result(struct service *b, char *problem)
 {
 	if (problem && !b->problem)
 		log_warning("heartbeat.failed host=%s error=%s", log_quote(b->host),
@@ -88,21 +89,21 @@ static void note(struct service *b, char *problem)
 		b->taken_wall_ms = clock_wall_ms();
 }
 
-static void on_answer(void *arg, CURL *easy, CURLcode code)
+static void on_service_response(void *arg, CURL *easy, CURLcode code)
 {
 	struct service *b = arg;
 	long status = 0;
 
 	(void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
 	if (status == 0)
-		note(b, mem_strdup(curl_easy_strerror(code)));
+		record_result(b, mem_strdup(curl_easy_strerror(code)));
 	else
-		note(b, status / 100 == 2 ? NULL : mem_printf(SAY_HTTP_STATUS, status));
+		record_result(b, status / 100 == 2 ? NULL : mem_printf(SAY_HTTP_STATUS, status));
 	curl_easy_cleanup(easy);
 	b->easy = NULL;
 }
 
-/* The status has arrived, and nothing else of the answer is needed. */
+/* The status has arrived, and nothing else of the response is needed. */
 static size_t on_body(char *data UNUSED, size_t one UNUSED, size_t n UNUSED, void *arg UNUSED)
 {
 	return 0;
@@ -112,25 +113,26 @@ static void request(struct service *b)
 {
 	b->easy = http_request_new(&(struct http_call){.url = b->url});
 	CURL_SET(b->easy, WRITEFUNCTION, on_body);
-	curl_loop_start_within(b->all->curl, b->easy, TIMEOUT_MS, on_answer, b);
+	curl_loop_start_within(b->all->curl, b->easy, TIMEOUT_MS, on_service_response, b);
 }
 
-static void beat(void *arg)
+static void service_timer_cb(void *arg)
 {
 	struct service *b = arg;
 	struct deadman *h = b->all;
 
 	timer_set(&b->timer, b->every_ms);
-	if (clock_now_ms() - h->worked(h->arg) > WORKED_MS)
-		note(b, mem_strdup(
+	if (clock_now_ms() - h->worked(h->arg) > HEALTHY_WITHIN_MS)
+		record_result(b,
+			mem_strdup(
 				"withheld, because monitors are not being evaluated or the store does not respond"));
 	else if (h->withheld)
-		note(b, mem_printf("withheld, because %s", h->withheld));
+		record_result(b, mem_printf("withheld, because %s", h->withheld));
 	else if (!b->easy) /* a service has one request at a time */
 		request(b);
 }
 
-/* ---- all of them */
+/* ---- the list of services */
 
 struct deadman *deadman_new(
 	struct loop *loop, struct curl_loop *curl, deadman_worked_fn worked, void *arg)
@@ -178,7 +180,7 @@ void deadman_configure(struct deadman *h, const struct deadman_conf *conf, size_
 			.url = mem_strdup(conf[i].url),
 			.host = part_of(conf[i].url, CURLUPART_HOST),
 			.every_ms = conf[i].every_ms};
-		timer_init(&b->timer, h->loop, beat, b);
+		timer_init(&b->timer, h->loop, service_timer_cb, b);
 		timer_set(&b->timer, 0);
 	}
 	if (n == 0)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The dead man's switch: tells other services, at even intervals, that this coordinator works. Such a service raises the alarm
- * when the requests stay away. They stop when the program ends, and also when it runs but does not judge or store any more.
+ * The dead man's switch: sends requests to other services at regular intervals while this
+ * coordinator is healthy. Such a service alerts when the requests stop. They stop when the
+ * program exits, and also when it runs but no longer evaluates monitors or stores results.
  */
 #ifndef QUORATE_NOTIFY_DEADMAN_H
 #define QUORATE_NOTIFY_DEADMAN_H
@@ -17,7 +18,7 @@ struct deadman_conf {
 };
 extern const struct schema deadman_conf_schema;
 
-/* Returns when (monotonic clock) the coordinator was last seen to judge monitors and to get answers from its store. */
+/* Returns when (monotonic clock) the coordinator was last seen to evaluate monitors and to get responses from its store. */
 typedef int64_t (*deadman_worked_fn)(void *arg);
 
 struct deadman;
@@ -31,8 +32,8 @@ void deadman_withhold(struct deadman *h, const char *why);
 
 struct deadman_facts {
 	const char *host;      /* of the URL */
-	int64_t taken_wall_ms; /* when the service last took a request; 0: never */
-	const char *problem;   /* why it did not take the newest one; NULL: it did */
+	int64_t taken_wall_ms; /* when the service last accepted a request; 0: never */
+	const char *problem; /* why the latest request failed or was withheld; NULL: it succeeded */
 };
 void deadman_each(const struct deadman *h, void (*fn)(void *arg, const struct deadman_facts *facts),
 	void *arg);

@@ -40,7 +40,7 @@ bool deferred_add(struct deferred **list, struct notify *n, struct store_batch *
 {
 	const struct channel *c = channel_find(n, channel);
 
-	if (!c || !channel_hears(c, message) || message_is_added(b, key, c))
+	if (!c || !channel_accepts_event(c, message) || message_is_added(b, key, c))
 		return c != NULL;
 	struct deferred *d = mem_alloc(sizeof(*d));
 	char *data = alert_text(&message->alert);

@@ -54,7 +54,7 @@ void delivery_queue_free(struct delivery_queue *queue)
 	free(queue);
 }
 
-/* Alerts go before all direct mails. */
+/* Adds QUEUE to LIST. Alerts precede all direct mails. */
 static void enlist(struct delivery_queue **list, struct delivery_queue *queue)
 {
 	struct delivery_queue *before = *list;
@@ -97,7 +97,7 @@ void delivery_queue_schedule(struct delivery_queue *queue)
 		delivery_queue_move(queue, QUEUE_READY);
 }
 
-void delivery_queue_go_on(struct delivery_queue *queue)
+void delivery_queue_advance(struct delivery_queue *queue)
 {
 	queue->bundled = 0;
 	queue->delayed = false;
@@ -155,16 +155,16 @@ void message_forget(json_t **message)
 /* When the message FROM is given up. The wall clock may have jumped, so a message from an earlier run gets at least a tenth of the usual time. */
 static int64_t give_up_at_ms(const struct notify *n, const struct store_message *from)
 {
-	int64_t patience_ms = n->times->give_up_ms,
-		left_ms = from->waits_since_wall_ms + patience_ms - clock_wall_ms();
-	if (left_ms > patience_ms)
-		left_ms = patience_ms;
-	if (left_ms < patience_ms / 10)
-		left_ms = patience_ms / 10;
+	int64_t max_wait_ms = n->times->give_up_ms,
+		left_ms = from->waits_since_wall_ms + max_wait_ms - clock_wall_ms();
+	if (left_ms > max_wait_ms)
+		left_ms = max_wait_ms;
+	if (left_ms < max_wait_ms / 10)
+		left_ms = max_wait_ms / 10;
 	return clock_now_ms() + left_ms;
 }
 
-/* The room that a row of the table takes beside the text, with its entries in the indexes, about. */
+/* The approximate size of a row in the table besides its text, including its index entries. */
 #define ROW_BYTES 256
 
 int64_t message_size(const char *body)
@@ -178,7 +178,7 @@ static void count_pending(struct channel *c, const struct queued_message *m, int
 	c->pending_bytes += sign * m->size_bytes;
 }
 
-/* The queue for FROM. If it has receipts, it stands aside, with the messages about ALERT that were sent together with it. */
+/* The queue for FROM. A message with receipts gets a separate queue (see `aside`), shared with the messages about ALERT that were sent together with it. */
 static struct delivery_queue *queue_for(
 	struct channel *c, const char *alert, const struct store_message *from, bool has_receipts)
 {
@@ -288,7 +288,7 @@ void message_withdraw(struct store_batch *b, struct delivery_queue *queue)
 	message_drop(queue);
 }
 
-/* ---- another channel takes them over */
+/* ---- moving messages to another queue or channel */
 
 /* Puts M into QUEUE by its number, at AT or later. */
 static void insert_message(
@@ -303,8 +303,8 @@ static void insert_message(
 	m->queue = queue;
 }
 
-/* The first place that other messages may take: behind those that may be on their way. */
-static struct queued_message **first_place(struct delivery_queue *queue)
+/* The first position at which other messages may be inserted: after those that may be in flight. */
+static struct queued_message **first_free_position(struct delivery_queue *queue)
 {
 	size_t taken = queue->bundled > 0 ? queue->bundled : queue->state == QUEUE_SENDING;
 	struct queued_message **at = &queue->first;
@@ -351,7 +351,7 @@ void delivery_queue_hand_over(struct delivery_queue *queue, struct channel *to)
 	for (struct queued_message *m; (m = queue->first);) {
 		queue->first = m->next;
 		count_pending(queue->channel, m, -1);
-		insert_message(target, first_place(target), m);
+		insert_message(target, first_free_position(target), m);
 		count_pending(to, m, 1);
 	}
 	queue->end = &queue->first;

@@ -4,8 +4,7 @@
  * digest. A message that wakes waits only for a window that another such message began. While a message is on its way, or
  * the receiver fails, the digest goes on gathering.
  *
- * A digest is a bundle (bundles.c), which takes all messages of an alert, and not only the first one. This file only says when
- * the channel is ready; due.c asks what it sends then.
+ * A digest is a bundle (bundles.c), which takes all messages of an alert, and not only the first one. This file only decides when the channel is ready; due.c decides what it sends then.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -20,11 +19,11 @@
 #include <utlist.h>
 
 #define WINDOW_MS     60000
-#define WINDOW_MAX_MS 600000 /* no window is longer, whatever the clock of another run said */
+#define WINDOW_MAX_MS 600000 /* no window is longer, even if an earlier run had a wrong clock */
 #define WAVE_MS       62000  /* the default interval of a monitor, and some slack */
 #define HOLD_MS       1000   /* for the commits of the messages of one wake-up */
 #define RESUME_MS     5000   /* after a start, what waited before comes as one message */
-/* Quiet messages can take 48 more of a daily quota after this share of it, and the rest is left for those that wake. */
+/* After this share of a daily quota, quiet messages use at most 48 more a day, and the rest is left for those that wake. */
 #define QUOTA_LOW_PERCENT   60
 #define QUOTA_LOW_WINDOW_MS (30 * MINUTE_MS)
 
@@ -84,8 +83,8 @@ static bool can_merge_failed(const struct channel *c)
 	return c->type && c->type->for_people && !c->type->deduplicates && !c->type->answer;
 }
 
-/* Whether another message has to end before a new one is sent. Those that have failed do not count, as far as they do not pile
- * up: if the receiver refuses only these, they must not hold up the others. */
+/* Whether another message must end before a new one is sent. Failed ones do not count unless
+ * they pile up: if the receiver rejects only these, they must not block the others. */
 static bool is_busy(const struct channel *c)
 {
 	const struct bundle *b = c->bundles;
@@ -116,7 +115,7 @@ void digests_note(const struct queued_message *m)
 	b->wakes |= wakes_from(m);
 	if (b->wave_until_ms != 0)
 		follow_wave(b, m->content);
-	digests_look(b->channel);
+	digests_schedule(b->channel);
 }
 
 /* After a call that has settled nothing, the next one is about all alerts that wait. */
@@ -128,7 +127,7 @@ bool digest_gather(struct delivery_queue *queue)
 	if (queue->first->attempts > 0 && !was_called)
 		return false;
 	if (!b && !was_called && !queue->first->content->in_wave && !is_busy(c) &&
-		!has_several_failed(c) && clock_now_ms() >= c->calm_until_ms)
+		!has_several_failed(c) && clock_now_ms() >= c->window_until_ms)
 		return false;
 	if (!b) {
 		b = bundle_new(c);
@@ -137,17 +136,17 @@ bool digest_gather(struct delivery_queue *queue)
 	bundle_add(b, queue);
 	b->wakes |= wakes_from(queue->first);
 	follow_wave(b, queue->first->content);
-	digests_look(c);
+	digests_schedule(c);
 	return true;
 }
 
-static void stay_calm(struct channel *c, int64_t for_ms)
+static void extend_window(struct channel *c, int64_t for_ms)
 {
 	int64_t until_ms = clock_now_ms() + for_ms;
-	if (c->calm_until_ms < until_ms)
-		c->calm_until_ms = until_ms;
-	if (c->woken_until_ms < until_ms)
-		c->woken_until_ms = until_ms;
+	if (c->window_until_ms < until_ms)
+		c->window_until_ms = until_ms;
+	if (c->wake_window_until_ms < until_ms)
+		c->wake_window_until_ms = until_ms;
 }
 
 void notify_hold(struct notify *n, const char *channel)
@@ -157,7 +156,7 @@ void notify_hold(struct notify *n, const char *channel)
 
 	/* A stream of wake-ups must not postpone the first one. */
 	if (c && !(b && b->wakes))
-		stay_calm(c, HOLD_MS);
+		extend_window(c, HOLD_MS);
 }
 
 bool notify_hurry(struct notify *n, const char *channel, const char *alert)
@@ -170,8 +169,8 @@ bool notify_hurry(struct notify *n, const char *channel, const char *alert)
 	if (!queue || !queue->bundle || queue->bundle != digest_gathering(c) ||
 		queue->first->calls > 0 || !wakes_from(queue->first))
 		return false;
-	c->woken_until_ms = queue->bundle->wave_until_ms = clock_now_ms();
-	digests_look(c);
+	c->wake_window_until_ms = queue->bundle->wave_until_ms = clock_now_ms();
+	digests_schedule(c);
 	return true;
 }
 
@@ -188,7 +187,7 @@ void digests_merge_failed(struct channel *c)
 		else
 			leader = queue;
 	}
-	stay_calm(c, channel_window_ms(c));
+	extend_window(c, channel_window_ms(c));
 }
 
 /* The longer window is not stored, because a restored one also delays messages that wake. */
@@ -200,21 +199,21 @@ static void spend_quota(struct channel *c)
 	c->sent_in_day = day == c->day ? c->sent_in_day + 1 : 1;
 	c->day = day;
 	if (quota > 0 && c->sent_in_day >= quota * QUOTA_LOW_PERCENT / 100)
-		c->calm_until_ms = clock_now_ms() + QUOTA_LOW_WINDOW_MS;
+		c->window_until_ms = clock_now_ms() + QUOTA_LOW_WINDOW_MS;
 }
 
-void digests_told(struct delivery_queue *const *sent, size_t n)
+void digests_note_sent(struct delivery_queue *const *sent, size_t n)
 {
 	struct channel *c = sent[0]->channel;
 	int64_t for_ms = channel_window_ms(c);
 	if (for_ms == 0)
 		return;
-	c->calm_until_ms = clock_now_ms() + for_ms;
+	c->window_until_ms = clock_now_ms() + for_ms;
 	for (size_t i = 0; i < n; i++)
 		if (sent[i]->due.wakes)
-			c->woken_until_ms = c->calm_until_ms;
+			c->wake_window_until_ms = c->window_until_ms;
 	const struct id id = channel_id(c);
-	int64_t until_wall_ms = clock_wall_ms() + c->calm_until_ms - clock_now_ms();
+	int64_t until_wall_ms = clock_wall_ms() + c->window_until_ms - clock_now_ms();
 	json_t *window = json_pack("{s:I}", "until_wall_ms", (json_int_t)until_wall_ms);
 	struct store_batch *b = store_batch_new(c->notify->store);
 	store_put(b, STORE_DIGEST_WINDOW, &id, "", window);
@@ -240,7 +239,7 @@ static void load_window(void *arg, const struct id *id, const json_t *window)
 	for (struct channel *c = l->notify->channels; c; c = c->next) {
 		const struct id own = channel_id(c);
 		if (id_equal(&own, id))
-			stay_calm(c, left_ms < WINDOW_MAX_MS ? left_ms : WINDOW_MAX_MS);
+			extend_window(c, left_ms < WINDOW_MAX_MS ? left_ms : WINDOW_MAX_MS);
 	}
 }
 
@@ -255,12 +254,12 @@ int digests_load(struct notify *n)
 	return rc;
 }
 
-void digests_look(struct channel *c)
+void digests_schedule(struct channel *c)
 {
 	struct bundle *b = digest_gathering(c);
 	if (!b)
 		return;
-	int64_t until_ms = b->wakes ? c->woken_until_ms : c->calm_until_ms;
+	int64_t until_ms = b->wakes ? c->wake_window_until_ms : c->window_until_ms;
 	int64_t left_ms =
 		(until_ms > b->wave_until_ms ? until_ms : b->wave_until_ms) - clock_now_ms();
 	if (is_busy(c))
@@ -272,7 +271,7 @@ void digests_look(struct channel *c)
 void digests_resume(struct channel *c)
 {
 	int64_t window_ms = channel_window_ms(c);
-	stay_calm(c, window_ms < RESUME_MS ? window_ms : RESUME_MS);
+	extend_window(c, window_ms < RESUME_MS ? window_ms : RESUME_MS);
 }
 
 void digests_regather(struct channel *c)
@@ -293,11 +292,12 @@ void digests_regather(struct channel *c)
 	free(waiting);
 }
 
-/* ---- its text */
+/* ---- the message of a digest */
 
-/* Whether most monitors that have TRAIT have an alert. Otherwise the trait is a habit, and says nothing about the cause. Only
- * traits that the registry knows of all monitors can be judged. */
-static bool stands_out(void *arg, const struct common_trait *trait)
+/* Whether most monitors that have TRAIT have an alert. Otherwise the trait is merely common, and
+ * says nothing about the cause. This can be evaluated only for traits that the registry knows
+ * for all monitors. */
+static bool is_significant_trait(void *arg, const struct common_trait *trait)
 {
 	struct registry *r = arg;
 	const struct registered *entry = NULL;
@@ -340,8 +340,9 @@ static size_t add_items(struct digest_item *items, const struct delivery_queue *
 
 json_t *digest_message(const struct bundle *b)
 {
-	struct digest_frame frame = {
-		.id = b->key, .stands_out = stands_out, .arg = b->channel->notify->registry};
+	struct digest_frame frame = {.id = b->key,
+		.stands_out = is_significant_trait,
+		.arg = b->channel->notify->registry};
 	struct digest_item *items;
 	size_t room = 0, n = 0;
 	bool wakes = false;

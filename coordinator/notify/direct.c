@@ -45,7 +45,7 @@ static bool add(struct channel *c, struct store_batch *b, struct notify_posting 
 		.body = text,
 		.created_wall_ms = now_wall_ms,
 		.waits_since_wall_ms = now_wall_ms};
-	bool fits = !channel_refuses(
+	bool fits = !channel_rejection_reason(
 		c, text, c->notify->room_bytes / 2); /* the other half is for alerts */
 
 	if (fits) {

@@ -35,7 +35,7 @@ void direct_set_resolver(struct notify *notify, direct_resolve_fn fn, void *arg)
 /* Whether CHANNEL has used more than half of its daily budget for direct mails. Mails beyond the budget wait. */
 bool direct_budget_is_low(struct notify *notify, const char *channel);
 
-/* Commits B together with MAIL for each of the N persons TO, and then sends these mails. Takes B. */
+/* Commits B together with MAIL for each of the N persons TO, and then sends these mails. Takes ownership of B. */
 void direct_submit(struct notify *notify, struct store_batch *b, const char *channel,
 	const struct direct_mail *mail, const struct id *to, size_t n);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The messages that wait for a channel of people are the record of what its recipients lack. Before each attempt, this file
- * describes them to the planner (core/planner/due.h), and words one message for each alert from its decision. It decides nothing itself.
+ * The messages that wait for a channel for people record what its recipients have not received yet. Before each attempt, this file
+ * describes them to the planner (core/planner/due.h), and builds one message for each alert from its decision. It decides nothing itself.
  *
  * Programs get their events as they are. So does a provider that may have a part of an attempt, and recognizes its repetition.
  */
@@ -34,7 +34,7 @@ struct queued_message *due_newest(const struct delivery_queue *queue)
 	return m;
 }
 
-/* ---- the question */
+/* ---- consulting the planner */
 
 static bool is_repetition(const struct delivery_queue *queue)
 {
@@ -135,7 +135,7 @@ static bool resolves_too_early(const struct delivery_queue *queue)
 	return key != 0 && planner->has_incident && planner->has_incident(planner->arg, key);
 }
 
-/* Ends the messages that QUEUE was about to send. Without their opening, the later ones of the alert go too. */
+/* Ends the messages that QUEUE was about to send. Without their opening, the later ones of the alert are withdrawn too. */
 static void withdraw(struct store_batch *b, struct delivery_queue *queue)
 {
 	bool whole = queue->due.retraction == RETRACT_OPENING, closed = false;
@@ -147,7 +147,7 @@ static void withdraw(struct store_batch *b, struct delivery_queue *queue)
 }
 
 /* Decides what QUEUE sends, and notes the consequences in B. Returns whether it has other messages than at its last attempt. */
-static bool settle(struct store_batch *b, struct delivery_queue *queue, bool repeats)
+static bool decide_due(struct store_batch *b, struct delivery_queue *queue, bool repeats)
 {
 	const struct channel *c = queue->channel;
 	const struct notify_planner *planner = &c->notify->planner;
@@ -181,18 +181,18 @@ static bool settle(struct store_batch *b, struct delivery_queue *queue, bool rep
 	return !queue->due.sends || queue->bundled != before;
 }
 
-static struct delivery_queue *settle_alone(struct store_batch *b, struct delivery_queue *queue)
+static struct delivery_queue *decide_due_single(struct store_batch *b, struct delivery_queue *queue)
 {
-	if (settle(b, queue, is_repetition(queue)) && queue->first)
+	if (decide_due(b, queue, is_repetition(queue)) && queue->first)
 		mem_set(&queue->first->link, NULL);
 	if (queue->due.sends)
 		return queue;
 	delivery_queue_move(queue, QUEUE_IDLE);
-	delivery_queue_go_on(queue);
+	delivery_queue_advance(queue);
 	return NULL;
 }
 
-static struct delivery_queue *settle_bundle(struct store_batch *b, struct bundle *bundle)
+static struct delivery_queue *decide_due_bundle(struct store_batch *b, struct bundle *bundle)
 {
 	struct delivery_queue **left = mem_array(bundle->n, sizeof(struct delivery_queue *));
 	bool repeats = is_repetition(bundle->queue[0]), changed = false;
@@ -201,7 +201,7 @@ static struct delivery_queue *settle_bundle(struct store_batch *b, struct bundle
 	delivery_queue_move(bundle->queue[0], QUEUE_IDLE);
 	for (size_t i = 0; i < bundle->n; i++) {
 		struct delivery_queue *queue = bundle->queue[i];
-		changed |= settle(b, queue, repeats);
+		changed |= decide_due(b, queue, repeats);
 		if (queue->due.sends)
 			bundle->queue[kept++] = queue;
 		else
@@ -214,7 +214,7 @@ static struct delivery_queue *settle_bundle(struct store_batch *b, struct bundle
 		bundle_renew(bundle, b);
 	for (size_t i = 0; i < n_left; i++) {
 		left[i]->bundle = NULL;
-		delivery_queue_go_on(left[i]);
+		delivery_queue_advance(left[i]);
 	}
 	free(left);
 	if (kept > 0)
@@ -229,7 +229,7 @@ struct delivery_queue *due_settle(struct store_batch *b, struct delivery_queue *
 		queue->bundled = queue->bundle ? queue->bundled : 0;
 		return queue;
 	}
-	return queue->bundle ? settle_bundle(b, queue->bundle) : settle_alone(b, queue);
+	return queue->bundle ? decide_due_bundle(b, queue->bundle) : decide_due_single(b, queue);
 }
 
 /* ---- the message */
@@ -291,7 +291,7 @@ void due_mark_loudness(struct delivery_queue *leader)
 	json_object_set_new(leader->message, URGENCY_PLANNED_MEMBER, json_boolean(loud || silent));
 }
 
-/* ---- what the planner learns */
+/* ---- information for the planner */
 
 void due_end_problem(struct notify *n, const struct alert_event *message)
 {

@@ -10,8 +10,8 @@
 
 #include <string.h>
 
-/* Whether BODY is about another channel of the organization whose channel C is. A channel gets no message about its own
- * trouble, because it could only deliver the message afterwards. */
+/* Whether ABOUT names another channel of C's organization. A channel gets no message about its
+ * own trouble, because it could only deliver the message afterwards. */
 static bool is_about_sibling(const struct channel *c, const char *about)
 {
 	size_t size_bytes;
@@ -20,7 +20,7 @@ static bool is_about_sibling(const struct channel *c, const char *about)
 	       strcmp(about, c->name) != 0;
 }
 
-/* A problem of the coordinator itself lists recipients only if no channel of coordinator.yml takes it. */
+/* A problem of the coordinator itself lists recipients only if no channel of coordinator.yml accepts it. */
 static bool is_own_problem(const struct channel *c, const json_t *data)
 {
 	return !channel_view_is_limited(c) && !json_object_get(data, "channel") &&
@@ -38,14 +38,15 @@ static bool is_recipient(const struct channel *c, const json_t *data)
 	return !recipients;
 }
 
-static bool takes(const struct channel_conf *conf, const char *kind, const char *organization)
+static bool filters_match(
+	const struct channel_conf *conf, const char *kind, const char *organization)
 {
 	return (conf->kinds.n == 0 || strings_have(&conf->kinds, kind)) &&
 	       (conf->organizations.n == 0 ||
 		       (organization && strings_have(&conf->organizations, organization)));
 }
 
-bool channel_hears(const struct channel *c, const struct alert_event *message)
+bool channel_accepts_event(const struct channel *c, const struct alert_event *message)
 {
 	const char *slash = strchr(c->name, '/'), *by = message->alert.acknowledged.by;
 	/* Nobody needs an SMS about her own acknowledgement. */
@@ -68,11 +69,13 @@ bool channel_wants(const struct channel *c, const struct alert_event *message)
 			!((is_about_sibling(c, about) || is_own_problem(c, message->data)) &&
 				is_recipient(c, message->data))))
 		return false;
-	bool taken = alert->kind != ALERT_KIND_COUNT
-			     ? takes(c->conf, alert_kind_names[alert->kind], alert->organization)
-			     : takes(c->conf, NOTIFY_KIND_COORDINATOR,
-				       member_text(message->data, "organization"));
-	return taken && (!about || strcmp(about, c->name) != 0) && channel_hears(c, message);
+	bool matches =
+		alert->kind != ALERT_KIND_COUNT
+			? filters_match(c->conf, alert_kind_names[alert->kind], alert->organization)
+			: filters_match(c->conf, NOTIFY_KIND_COORDINATOR,
+				  member_text(message->data, "organization"));
+	return matches && (!about || strcmp(about, c->name) != 0) &&
+	       channel_accepts_event(c, message);
 }
 
 bool notify_accepts_notice(const struct notify *n, const char *channel, const json_t *body)

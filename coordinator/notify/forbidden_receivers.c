@@ -15,7 +15,7 @@
 
 struct receiver_review {
 	struct notify *notify;
-	struct curl_loop *curl; /* its rules refuse every address */
+	struct curl_loop *curl; /* its rules deny every address */
 	struct egress_rules rules;
 	CURL *easy;   /* NULL: no lookup is running */
 	char *origin; /* of that lookup */

@@ -16,8 +16,8 @@
 /* The connection may work although the probe's self-test fails, so a channel is tried again after this time. */
 #define RETRY_MS (10 * MINUTE_MS)
 /* After the loss, monitors with an interval of up to five minutes get the time to vote. */
-#define SETTLE_MS (6 * MINUTE_MS)
-#define LOOK_MS   SECOND_MS
+#define SETTLE_MS      (6 * MINUTE_MS)
+#define HOLD_REVIEW_MS SECOND_MS
 
 static struct bundle *find_hold(const struct channel *c)
 {
@@ -181,7 +181,7 @@ static void review_hold(void *arg)
 	}
 	hold->n = kept;
 	if (kept > 0)
-		timer_set(&hold->timer, LOOK_MS);
+		timer_set(&hold->timer, HOLD_REVIEW_MS);
 	else
 		bundle_free(hold);
 	if (!digest)
@@ -203,7 +203,7 @@ bool offline_message_gather(struct delivery_queue *queue)
 		hold->offline = OFFLINE_HOLDS;
 		timer_clear(&hold->timer);
 		timer_init(&hold->timer, c->notify->loop, review_hold, hold);
-		timer_set(&hold->timer, LOOK_MS);
+		timer_set(&hold->timer, HOLD_REVIEW_MS);
 	}
 	bundle_add(hold, queue);
 	queue->delayed = c->failed_at_ms >= c->notify->offline_from_ms;

@@ -6,8 +6,7 @@
  * soon as the receiver accepts a message, all others are sent. A message that fails while the receiver accepts others
  * waits by itself, so that it does not hold up messages about other alerts.
  *
- * A refusal of the account is such a failure, and is reported at once. The rejection of a message may be a refusal of the
- * account that its type does not recognize, so a channel counts as failing from any rejection until its receiver accepts a message.
+ * A rejection of the account is such a failure, and is reported at once. The rejection of a message may be one of the account that its type does not recognize, so a channel counts as failing from any rejection until its receiver accepts a message.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -22,7 +21,7 @@
 
 /* A receiver may ask for pauses. If they add up to more than this without an accepted message, the channel is failing. */
 #define PAUSE_USUAL_MS MINUTE_MS
-/* After this many refusals of old messages in a row, it is the account that is refused again. */
+/* After this many rejections of old messages in a row, the account counts as rejected again. */
 #define REFUSED_ALONE_MAX 6
 
 static const int64_t alone_ms[] = {
@@ -39,7 +38,7 @@ const struct outbox_times outbox_times_standard = {
 	.tell_ms = 5 * MINUTE_MS,
 };
 
-/* ---- what becomes of messages */
+/* ---- state changes of messages */
 
 /* The N queues whose messages are sent when *QUEUE sends: *QUEUE alone, or all queues of the bundle that it leads. */
 static struct delivery_queue **sent_by(struct delivery_queue **queue, size_t *n)
@@ -81,7 +80,7 @@ static void release(struct delivery_queue *queue)
 	if (queue->bundle)
 		bundle_free(queue->bundle);
 	else
-		delivery_queue_go_on(queue);
+		delivery_queue_advance(queue);
 }
 
 void attempt_end(struct delivery_queue *queue, const char *error)
@@ -195,7 +194,7 @@ static void keep_newest(struct delivery_queue *queue, int64_t until_ms)
 		bundle_free(bundle);
 	}
 	for (size_t i = 0; i < n_ended; i++)
-		delivery_queue_go_on(ended[i]);
+		delivery_queue_advance(ended[i]);
 	free(ended);
 }
 
@@ -209,7 +208,7 @@ void attempt_supersede(struct delivery_queue *queue)
 		keep_newest(leader, until_ms);
 }
 
-/* Stops C because of WHY. Its messages wait until an operator has the configuration read again. */
+/* Stops C because of WHY. Its messages wait until an operator reloads the configuration. */
 static void stop_channel(struct channel *c, const char *why)
 {
 	if (c->state)
@@ -230,14 +229,14 @@ static void on_busy(struct channel *c, const struct delivery_result *result, int
 		channel_set_trouble(c, result->error);
 }
 
-/* A channel that has stopped keeps the reason, whatever becomes of messages that were on their way. */
-static void judge_channel(struct channel *c, const char *why)
+/* Sets or clears the trouble of C. A stopped channel keeps its reason, whatever the outcome of messages that were in flight. */
+static void update_channel_health(struct channel *c, const char *why)
 {
 	if (c->state)
 		channel_set_trouble(c, why);
 }
 
-/* The receiver has accepted the messages that QUEUE sends, or has rejected them for good. */
+/* The receiver has accepted the messages that QUEUE sends, or has rejected them permanently. */
 static void on_final(
 	struct delivery_queue *queue, const struct delivery_result *result, int64_t now_ms)
 {
@@ -250,7 +249,7 @@ static void on_final(
 	for (size_t i = 0; i < n; i++)
 		due_report(sent[i], !rejected);
 	if (accepted && !queue->direct)
-		digests_told(sent, n);
+		digests_note_sent(sent, n);
 	if (queue->direct)
 		mail_budget_spend(c);
 	note_receipts(queue, result->confirmed ? RECEIPTS_CONFIRMED : result->receipts);
@@ -259,7 +258,7 @@ static void on_final(
 	if (result->is_failing)
 		channel_set_denied(c, result->error);
 	else
-		judge_channel(c, rejected ? result->error : NULL);
+		update_channel_health(c, rejected ? result->error : NULL);
 	retry_all(c);
 }
 
@@ -290,11 +289,11 @@ static void on_unanswered(
 	if (result->is_failing)
 		channel_set_denied(c, result->error);
 	else
-		judge_channel(c, NULL);
+		update_channel_health(c, NULL);
 	retry_all(c);
 }
 
-/* The receiver accepts other messages, so its refusal is not about the account. One alert must not hold up a whole digest. */
+/* The receiver accepts other messages, so its rejection is not about the account. One alert must not hold up a whole digest. */
 static void on_refused_alone(struct delivery_queue *queue, const struct delivery_result *result)
 {
 	size_t n;
@@ -323,7 +322,7 @@ static void on_partial(
 	else
 		throttle_accepted(&c->throttle, now_ms);
 	if (!queue->first->receipts && !direct)
-		digests_told(sent, n);
+		digests_note_sent(sent, n);
 	note_receipts(queue, result->receipts);
 	for (size_t i = 0; i < n; i++) {
 		note_failure(sent[i], result->error);
@@ -333,7 +332,7 @@ static void on_partial(
 	wait_alone(queue);
 	if (direct)
 		return;
-	judge_channel(c, NULL);
+	update_channel_health(c, NULL);
 	retry_all(c);
 }
 
@@ -379,7 +378,7 @@ void attempt_done(void *arg, const struct delivery_result *result)
 	case DELIVERY_FAILED:
 		throttle_failed(&c->throttle, now_ms);
 		fail_messages(queue, result->error, is_alone);
-		judge_channel(c, result->error);
+		update_channel_health(c, result->error);
 		break;
 	case DELIVERY_DENIED:
 		if (is_alone && queue->first->error && !c->trouble[0] &&
@@ -449,5 +448,5 @@ void channel_give_up(struct channel *c)
 	if (!c->state)
 		due_report_trouble(c, false);
 	channel_report_trouble(c); /* after a rejection, no retry would report it */
-	digests_look(c);
+	digests_schedule(c);
 }

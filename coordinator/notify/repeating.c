@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Some receivers forget an alert that is not sent again and again. Their channels get their open alerts at regular times, in
- * messages of the type "alerts.open". These messages go past the outbox: the next round has everything again, so nothing is
+ * Some receivers forget an alert that is not resent periodically. Their channels get their open alerts at regular times, in
+ * messages of the type "alerts.open". These messages bypass the outbox: the next round has everything again, so nothing is
  * stored or tried again.
  */
 #include "coordinator/notify/notify_internal.h"
@@ -17,7 +17,7 @@
 
 #define SLICE_MAX 50 /* alerts in a message, so that making it does not hold up the loop */
 
-/* A channel whose receiver forgets. */
+/* A channel whose receiver needs open alerts resent. */
 struct repeating {
 	struct channel *channel;
 	const struct channel_type *type;
@@ -87,7 +87,7 @@ static json_t *make_body(struct repeating *r)
 	return body;
 }
 
-/* An alert may have closed while the message said that it is open, and the receiver may have got this message behind the
+/* An alert may have closed while the message said that it is open, and the receiver may have got this message after the
  * one about the end. So the end is sent once more. */
 static void repeat_ends(struct repeating *r)
 {
@@ -110,7 +110,7 @@ void repeating_note_end(struct channel *c, const char *case_id, const char *data
 
 static void send_slice(struct repeating *r);
 
-static void on_answer(void *arg, const struct delivery_result *result)
+static void on_slice_done(void *arg, const struct delivery_result *result)
 {
 	struct repeating *r = arg;
 	struct channel *c = r->channel;
@@ -138,9 +138,9 @@ static void send_slice(struct repeating *r)
 	struct outgoing out = {.key = event_type_names[EVENT_STILL_OPEN],
 		.message = make_body(r),
 		.timeout_ms = c->conf->timeout_ms};
-	r->delivery = r->type->start(c->state, &out, on_answer, r);
+	r->delivery = r->type->start(c->state, &out, on_slice_done, r);
 	json_decref(out.message);
-	ensure(r->delivery); /* a type that wants such messages has a use for them */
+	ensure(r->delivery); /* a type with repeat_ms always sends such messages */
 }
 
 static void begin_round(void *arg)

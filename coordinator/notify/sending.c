@@ -10,12 +10,13 @@
 #include <stdlib.h>
 #include <utlist.h>
 
-/* When other coordinators may send as well, and this one must not at the moment, it looks again after this time. */
-#define NOT_NOW_MS 500
+/* The retry delay while this coordinator must not send, because another one might. */
+#define SEND_BLOCKED_RETRY_MS 500
 
 /*
- * The store is told that a message is being sent before this begins. So after a crash only the messages that were being
- * sent are sent again. If the store is broken, the message is sent all the same, unless another coordinator might send it, too.
+ * A message is marked as claimed in the store before it is sent. So after a crash only the
+ * messages that were in flight are sent again. If the store is broken, the message is sent
+ * anyway, unless another coordinator might send it too.
  */
 struct claim {
 	struct notify *notify;
@@ -95,15 +96,15 @@ bool notify_may_send(const struct notify *n)
 	return !n->may_send || n->may_send(n->may_send_arg);
 }
 
-/* The message of QUEUE is not sent now, and has its turn again later. Whoever sends it then has to know that nobody has got it. */
-static void put_back(struct delivery_queue *queue)
+/* Requeues the message of QUEUE without sending it. The claim is undone, so that the next sender knows that it was not delivered. */
+static void requeue(struct delivery_queue *queue)
 {
 	struct channel *c = queue->channel;
 	throttle_cancelled(&c->throttle);
 	attempt_unclaim(queue);
 	delivery_queue_move(queue, QUEUE_READY);
 	if (c->state)
-		timer_set(&c->timer, NOT_NOW_MS);
+		timer_set(&c->timer, SEND_BLOCKED_RETRY_MS);
 }
 
 static void on_claimed(void *arg, enum store_error error)
@@ -117,14 +118,14 @@ static void on_claimed(void *arg, enum store_error error)
 	queue->claim = NULL;
 	if (!c->state || (c->notify->may_send && error != STORE_OK) ||
 		!notify_may_send(c->notify)) {
-		put_back(queue);
+		requeue(queue);
 		return;
 	}
 	start_delivery(queue, false);
 }
 
 /* Whether QUEUE has something to send that need not wait for the database. A digest has one of these messages at least. */
-static bool has_memory(const struct delivery_queue *queue)
+static bool may_send_from_memory(const struct delivery_queue *queue)
 {
 	const struct bundle *b = queue->bundle;
 	for (size_t i = 0; b && i < b->n; i++)
@@ -133,9 +134,9 @@ static bool has_memory(const struct delivery_queue *queue)
 	return queue->first->from_memory;
 }
 
-static struct delivery_queue *find_memory(struct delivery_queue *list)
+static struct delivery_queue *find_from_memory(struct delivery_queue *list)
 {
-	while (list && !has_memory(list))
+	while (list && !may_send_from_memory(list))
 		list = list->next;
 	return list;
 }
@@ -158,8 +159,8 @@ static struct delivery_queue *claim_due(
 	return queue;
 }
 
-/* The store gets the claim, and later what became of the message, in its order, as soon as the database answers. */
-static void tell_from_memory(struct delivery_queue *queue, int64_t now_ms)
+/* Sends without waiting for the commit. The store writes the claim, and then the outcome, as soon as the database responds. */
+static void deliver_from_memory(struct delivery_queue *queue, int64_t now_ms)
 {
 	struct store *store = queue->channel->notify->store;
 	struct store_batch *b = store_batch_new(store);
@@ -172,16 +173,16 @@ static void tell_from_memory(struct delivery_queue *queue, int64_t now_ms)
 	start_delivery(queue, true);
 }
 
-/* The database does not answer, and another coordinator may be sending the other messages. */
+/* The database does not respond, and another coordinator may be sending the other messages. */
 static void send_from_memory(struct channel *c, int64_t now_ms)
 {
 	struct delivery_queue *queue;
 	while (c->state && throttle_next_at(&c->throttle, false, now_ms) <= now_ms &&
-		(queue = find_memory(c->ready)))
-		tell_from_memory(queue, now_ms);
+		(queue = find_from_memory(c->ready)))
+		deliver_from_memory(queue, now_ms);
 	while (c->state && throttle_next_at(&c->throttle, true, now_ms) <= now_ms &&
-		(queue = find_memory(c->again)))
-		tell_from_memory(queue, now_ms);
+		(queue = find_from_memory(c->again)))
+		deliver_from_memory(queue, now_ms);
 }
 
 static void begin_delivery(struct delivery_queue *queue, int64_t now_ms)
@@ -194,7 +195,7 @@ static void begin_delivery(struct delivery_queue *queue, int64_t now_ms)
 		store, b, STORE_EVENTUALLY, queue ? on_claimed : NULL, queue ? queue->claim : NULL);
 }
 
-/* The first queue of LIST, unless it has direct mails and their budget is used up. Alerts stand before all direct mails. */
+/* The first queue of LIST, unless it has direct mails and their budget is used up. Alerts precede all direct mails. */
 static struct delivery_queue *first_allowed(struct delivery_queue *list)
 {
 	return list && (!list->direct || mail_budget_admits(list->channel)) ? list : NULL;
@@ -206,7 +207,7 @@ static void send_ready(struct channel *c)
 	while (c->state && (c->ready || c->again)) {
 		int64_t now_ms = clock_now_ms();
 		if (!notify_may_send(c->notify)) {
-			timer_set(&c->timer, NOT_NOW_MS);
+			timer_set(&c->timer, SEND_BLOCKED_RETRY_MS);
 			send_from_memory(c, now_ms);
 			return;
 		}
@@ -214,7 +215,7 @@ static void send_ready(struct channel *c)
 				      *next = ready ? ready : first_allowed(c->again);
 		int64_t at_ms = next ? throttle_next_at(&c->throttle, !ready, now_ms)
 				     : now_ms + BUDGET_RECHECK_MS;
-		/* A second call would find the line busy, and would be worded too early. */
+		/* A second call would find the line busy, and would be composed too early. */
 		if (at_ms == THROTTLE_AFTER_RESPONSE ||
 			(c->type->answer && c->throttle.in_flight > 0))
 			return;
@@ -229,7 +230,7 @@ static void send_ready(struct channel *c)
 void channel_send(void *channel)
 {
 	send_ready(channel);
-	digests_look(channel);
+	digests_schedule(channel);
 }
 
 /* The receiver may have got the messages. */

@@ -6,7 +6,7 @@
 #include "quorate/minmax.h"
 
 #define LEARNED_MS    (60 * SECOND_MS) /* for how long a rate that was learned holds */
-#define DOUBLINGS_MAX 5 /* of a second, for pauses whose length the receiver leaves to us */
+#define DOUBLINGS_MAX 5 /* of 1 s, for pauses whose length the receiver does not specify */
 
 static const int64_t again_ms[] = {5 * SECOND_MS, 10 * SECOND_MS, 20 * SECOND_MS, 30 * SECOND_MS};
 const struct throttle_waits throttle_retry_waits = {again_ms, ARRAY_LEN(again_ms)};
@@ -24,7 +24,7 @@ void throttle_init(
 }
 
 /* Whether messages are sent one at a time: the receiver has failed, or could not keep up. */
-static bool is_careful(const struct throttle *p)
+static bool sends_serially(const struct throttle *p)
 {
 	return p->failures > 0 || p->pauses > 0 || p->spacing_ms > 0;
 }
@@ -33,7 +33,7 @@ int64_t throttle_next_at(const struct throttle *p, bool again, int64_t now_ms)
 {
 	int64_t at_ms = p->pause_until_ms;
 	int most = p->rate.in_flight_max > 0 ? p->rate.in_flight_max : IN_FLIGHT_MAX;
-	if (p->in_flight >= (is_careful(p) ? 1 : most))
+	if (p->in_flight >= (sends_serially(p) ? 1 : most))
 		return THROTTLE_AFTER_RESPONSE;
 	if (p->rate.interval_ms > 0)
 		at_ms = max_i64(
@@ -59,8 +59,8 @@ void throttle_accepted(struct throttle *p, int64_t now_ms)
 	p->in_flight--;
 	p->failures = p->pauses = 0;
 	p->accepts = true;
-	if (p->taken++ == 0)
-		p->taken_since_ms = now_ms;
+	if (p->accepted++ == 0)
+		p->accepted_since_ms = now_ms;
 	if (now_ms - p->learned_at_ms > LEARNED_MS)
 		p->spacing_ms = 0;
 	p->pause_until_ms = max_i64(p->pause_until_ms, now_ms + p->spacing_ms);
@@ -80,7 +80,7 @@ void throttle_failed(struct throttle *p, int64_t now_ms)
 void throttle_failed_for(struct throttle *p, int64_t wait_ms, int64_t now_ms)
 {
 	p->in_flight--;
-	/* Meanwhile new messages are tried once each. Their failures are the same one, seen again: they put off nothing. */
+	/* Meanwhile each new message is tried once. Such failures belong to the same outage, so they do not extend the backoff. */
 	if (p->failures > 0 && now_ms < p->again_at_ms)
 		return;
 	p->failures++;
@@ -88,15 +88,15 @@ void throttle_failed_for(struct throttle *p, int64_t wait_ms, int64_t now_ms)
 	p->again_at_ms = now_ms + max_i64(wait_ms, throttle_wait_ms(p->again, p->failures));
 }
 
-/* Finds out how fast the receiver can be. The messages that it accepted between its last pause and the end of this one are
- * spread evenly over that time. */
-static void learn(struct throttle *p, int64_t until_ms, int64_t now_ms)
+/* Estimates the rate that the receiver accepts. The messages that it accepted between its last
+ * pause and the end of this one are spread evenly over that time. */
+static void learn_rate(struct throttle *p, int64_t until_ms, int64_t now_ms)
 {
-	if (p->taken > 0) {
-		p->spacing_ms = (until_ms - p->taken_since_ms) / p->taken;
+	if (p->accepted > 0) {
+		p->spacing_ms = (until_ms - p->accepted_since_ms) / p->accepted;
 		p->learned_at_ms = now_ms;
 	}
-	p->taken = 0;
+	p->accepted = 0;
 }
 
 void throttle_paused(struct throttle *p, int64_t pause_ms, int64_t now_ms)
@@ -106,6 +106,6 @@ void throttle_paused(struct throttle *p, int64_t pause_ms, int64_t now_ms)
 	p->pauses++;
 	if (pause_ms <= 0)
 		pause_ms = SECOND_MS << doublings;
-	learn(p, now_ms + pause_ms, now_ms);
+	learn_rate(p, now_ms + pause_ms, now_ms);
 	p->pause_until_ms = max_i64(p->pause_until_ms, now_ms + pause_ms);
 }

@@ -35,10 +35,10 @@ struct throttle {
 	int64_t spent_until_ms; /* from this instant on the whole burst is allowed again */
 	int64_t pause_until_ms; /* no message is sent before this instant */
 	int pauses;             /* that the receiver asked for since it accepted a message */
-	int64_t taken,
-		taken_since_ms; /* messages accepted since the last pause, and when the first of them was */
-	int64_t spacing_ms; /* the time between messages that the receiver could bear before; 0: unknown */
-	int64_t learned_at_ms; /* when spacing_ms was found out */
+	int64_t accepted,
+		accepted_since_ms; /* messages accepted since the last pause, and when the first of them was */
+	int64_t spacing_ms; /* the interval between messages that the receiver has tolerated; 0: unknown */
+	int64_t learned_at_ms; /* when spacing_ms was learned */
 	int failures;          /* in a row */
 	bool accepts;          /* the receiver has accepted a message, and has not failed since */
 	int64_t again_at_ms;   /* no message that has failed before is sent before this instant */
@@ -48,17 +48,17 @@ struct throttle {
 void throttle_init(
 	struct throttle *p, const struct throttle_rate *rate, const struct throttle_waits *again);
 /* The instant from which the next message may be sent. AGAIN: the message has failed before. THROTTLE_AFTER_RESPONSE: the next
- * message has to wait for the answer to another one. */
+ * message has to wait for the response to another one. */
 #define THROTTLE_AFTER_RESPONSE INT64_MAX
 int64_t throttle_next_at(const struct throttle *p, bool again, int64_t now_ms);
 void throttle_began(struct throttle *p, int64_t now_ms);
-/* An attempt was ended without an answer. */
+/* An attempt was cancelled before its response. */
 void throttle_cancelled(struct throttle *p);
-/* The receiver answered as it should: by taking the message, or by refusing it for good. */
+/* The receiver responded properly: it accepted the message, or rejected it permanently. */
 void throttle_accepted(struct throttle *p, int64_t now_ms);
 /* The receiver is known to work again. */
 void throttle_resume(struct throttle *p);
-/* There was no answer, or one that says that something is wrong. */
+/* There was no response, or an error response. */
 void throttle_failed(struct throttle *p, int64_t now_ms);
 /* The same as throttle_failed(), but failed messages wait for WAIT_MS at least. */
 void throttle_failed_for(struct throttle *p, int64_t wait_ms, int64_t now_ms);

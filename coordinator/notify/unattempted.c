@@ -13,7 +13,7 @@ static bool is_excused(const struct channel *c)
 	int64_t since_ms = clock_now_ms() - LAG_MS;
 
 	/* Near the end of a daily quota, quiet messages wait for longer than the digest period. */
-	if (c->calm_until_ms - channel_window_ms(c) > clock_now_ms() + LAG_MS)
+	if (c->window_until_ms - channel_window_ms(c) > clock_now_ms() + LAG_MS)
 		return true;
 	return !c->state || c->trouble[0] || p->in_flight > 0 || p->pause_until_ms > since_ms ||
 	       p->spent_until_ms > since_ms;

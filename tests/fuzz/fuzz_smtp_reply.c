@@ -13,7 +13,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void check_outcome(enum smtp_stage stage, const char *reply)
 {
-	enum delivery_outcome outcome = smtp_reply_judge(stage, reply);
+	enum delivery_outcome outcome = smtp_reply_classify(stage, reply);
 
 	if (reply[0] == '4')
 		ensure(outcome == DELIVERY_FAILED || outcome == DELIVERY_BUSY);

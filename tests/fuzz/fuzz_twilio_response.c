@@ -16,7 +16,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static int judge(long status, const char *text, struct delivery_result *out)
 {
 	*out = (struct delivery_result){0};
-	return twilio_judge(&(struct post_answer){.status = status, .text = text}, "refused", out);
+	return twilio_classify(
+		&(struct post_response){.status = status, .text = text}, "refused", out);
 }
 
 static void try_judge(long status, const char *text)

@@ -12,8 +12,8 @@
 
 struct delivery {
 	struct timer timer;
-	post_judge_fn judge;
-	void *judge_arg;
+	post_classify_fn classify;
+	void *classify_arg;
 	delivery_fn done;
 	void *arg;
 	CURLcode code;
@@ -61,10 +61,10 @@ static void respond_cb(void *arg)
 	struct delivery_result result = {0};
 
 	post_cancel(arg);
-	d.judge(&(struct post_answer){.code = d.code,
-			.status = d.code == CURLE_OK ? 200 : 0,
-			.text = "",
-			.arg = d.judge_arg},
+	d.classify(&(struct post_response){.code = d.code,
+			   .status = d.code == CURLE_OK ? 200 : 0,
+			   .text = "",
+			   .arg = d.classify_arg},
 		&result);
 	d.done(d.arg, &result);
 }
@@ -81,8 +81,10 @@ REPLACES struct delivery *post_start(
 	json_decref(body);
 	free(post->body);
 	curl_slist_free_all(post->headers);
-	*d = (struct delivery){
-		.judge = post->judge, .judge_arg = post->judge_arg, .done = done, .arg = arg};
+	*d = (struct delivery){.classify = post->classify,
+		.classify_arg = post->classify_arg,
+		.done = done,
+		.arg = arg};
 	d->code = is_unreachable ? CURLE_OPERATION_TIMEDOUT : CURLE_OK;
 	timer_init(&d->timer, the_loop, respond_cb, d);
 	timer_set(&d->timer, RESPONSE_MS);

@@ -139,22 +139,22 @@ static void each_answer_has_its_meaning(void **state UNUSED)
 		{503, 7, DELIVERY_BUSY, 7000},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct post_answer answer = {.code = CURLE_OK,
+		struct post_response answer = {.code = CURLE_OK,
 			.status = cases[i].status,
 			.text = "",
 			.retry_after_s = cases[i].retry_after_s};
 		struct delivery_result result = {0};
-		chat_judge(&answer, &result);
+		chat_classify(&answer, &result);
 		if (result.outcome != cases[i].outcome || result.pause_ms != cases[i].pause_ms)
 			fail_msg("%ld: outcome %d", cases[i].status, (int)result.outcome);
 	}
-	struct post_answer none = {.code = CURLE_OPERATION_TIMEDOUT};
+	struct post_response none = {.code = CURLE_OPERATION_TIMEDOUT};
 	struct delivery_result result = {0};
-	chat_judge(&none, &result);
+	chat_classify(&none, &result);
 	assert_int_equal(result.outcome, DELIVERY_FAILED);
-	struct post_answer deleted = {
+	struct post_response deleted = {
 		.status = 404, .text = "{\"message\": \"Unknown Webhook\", \"code\": 10015}"};
-	chat_judge(&deleted, &result);
+	chat_classify(&deleted, &result);
 	assert_true(result.outcome == DELIVERY_DENIED && result.pause_ms == 86400000);
 }
 

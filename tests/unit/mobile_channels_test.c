@@ -104,10 +104,10 @@ static void telegram_responses_have_their_meaning(void **state UNUSED)
 		{502, "<html>", DELIVERY_FAILED, 0, "502"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
-		struct post_answer answer = {
+		struct post_response answer = {
 			.code = CURLE_OK, .status = table[i].status, .text = table[i].text};
 		struct delivery_result r = {0};
-		telegram_judge(&answer, &r);
+		telegram_classify(&answer, &r);
 		if (r.outcome != table[i].outcome || r.pause_ms != table[i].pause_ms ||
 			!strstr(r.error, table[i].error))
 			fail_msg("%s: outcome %d, %s", table[i].text, (int)r.outcome, r.error);

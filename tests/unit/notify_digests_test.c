@@ -203,7 +203,7 @@ static bool is_left(void *arg)
 	struct stage *s = arg;
 	const struct channel *c = s->notify->channels;
 
-	return c->calm_until_ms > 0 && clock_now_ms() >= c->calm_until_ms;
+	return c->window_until_ms > 0 && clock_now_ms() >= c->window_until_ms;
 }
 
 static void after_a_quiet_window_the_next_is_the_first(void **state)
@@ -293,10 +293,10 @@ static void a_restart_keeps_the_window(void **state)
 	SCRIPT(s, OK200);
 	open_many(s, 1, 1);
 	fixture_wait(s->f, has_ended, s);
-	int64_t until_ms = s->notify->channels->calm_until_ms;
+	int64_t until_ms = s->notify->channels->window_until_ms;
 	restart(s);
 	/* The instant has passed through the wall clock twice. */
-	assert_in_range(s->notify->channels->calm_until_ms, until_ms - 5000, until_ms + 5000);
+	assert_in_range(s->notify->channels->window_until_ms, until_ms - 5000, until_ms + 5000);
 	open_many(s, 2, 2);
 	assert_non_null(s->notify->channels->bundles);
 	assert_int_equal(s->receiver.n, 1);

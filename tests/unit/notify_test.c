@@ -107,10 +107,10 @@ static void attempts_are_judged(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct delivery_result r = {0};
-		const struct post_answer answer = {.code = cases[i].code,
+		const struct post_response answer = {.code = cases[i].code,
 			.status = cases[i].status,
 			.retry_after_s = cases[i].retry_after_s};
-		webhook_judge(&answer, &r);
+		webhook_classify(&answer, &r);
 		assert_int_equal(r.outcome, cases[i].outcome);
 		assert_int_equal(r.pause_ms, cases[i].pause_ms);
 		assert_string_equal(r.error, cases[i].error);

@@ -20,7 +20,7 @@ static struct delivery_result result_of(
 	struct lone_channel c;
 	if (!t->url_key)
 		return (struct delivery_result){
-			.outcome = smtp_reply_judge(row->stage, row->response)};
+			.outcome = smtp_reply_classify(row->stage, row->response)};
 	char *keys =
 		strcmp(t->type, "lineworks") == 0 ? with_private_key(t->keys) : mem_strdup(t->keys);
 	s->receiver.script = script;

@@ -34,8 +34,8 @@ bool recipients_are_busy(void)
 struct delivery {
 	struct timer timer;
 	struct response response;
-	post_judge_fn judge;
-	void *judge_arg;
+	post_classify_fn classify;
+	void *classify_arg;
 	delivery_fn done;
 	void *arg;
 };
@@ -51,14 +51,14 @@ static void respond(void *arg)
 {
 	struct delivery d = *(struct delivery *)arg;
 	struct delivery_result result = {0};
-	const struct post_answer answer = {
+	const struct post_response answer = {
 		.code = d.response.status ? CURLE_OK : CURLE_OPERATION_TIMEDOUT,
 		.status = d.response.status,
 		.text = d.response.text,
-		.arg = d.judge_arg};
+		.arg = d.classify_arg};
 
 	post_cancel(arg);
-	d.judge(&answer, &result);
+	d.classify(&answer, &result);
 	d.done(d.arg, &result);
 }
 
@@ -70,8 +70,8 @@ REPLACES struct delivery *post_start(
 	int channel = world_find(recipient_names, path);
 
 	*d = (struct delivery){.response = {200, ""},
-		.judge = post->judge,
-		.judge_arg = post->judge_arg,
+		.classify = post->classify,
+		.classify_arg = post->classify_arg,
 		.done = done,
 		.arg = arg};
 	ensure(the_loop && (channel != -1 || world->with[WITH_PEOPLE]));
@@ -116,7 +116,7 @@ static void reply(void *arg)
 	if (d.response.status == 250) {
 		d.to->item[0].state = RECIPIENT_DELIVERED;
 	} else {
-		result.outcome = smtp_reply_judge(SMTP_RECIPIENT, d.response.text);
+		result.outcome = smtp_reply_classify(SMTP_RECIPIENT, d.response.text);
 		snprintf(result.error, sizeof(result.error), "%s", d.response.text);
 	}
 	d.done(d.arg, &result, false);

@@ -66,7 +66,7 @@ static void set_label(json_t *labels, const char *name, const char *value)
 	free(safe);
 }
 
-/* The labels of a monitor go first: ours are right if both have the same name. */
+/* The monitor's labels are set first, so that ours override those with the same name. */
 static json_t *labels_of(const struct alert *alert, enum alert_kind kind, enum severity severity)
 {
 	json_t *out = json_object(), *own = json_block_load(&alert->labels), *value;
@@ -88,7 +88,7 @@ static json_t *labels_of(const struct alert *alert, enum alert_kind kind, enum s
 
 /* ---- alerts */
 
-/* What people read of B. */
+/* The annotations of B, which people read. */
 static json_t *annotations_of(const struct notification *b)
 {
 	struct notification once = *b;
@@ -100,7 +100,7 @@ static json_t *annotations_of(const struct notification *b)
 	return out;
 }
 
-/* Takes LABELS. ENDS_WALL_MS is UNSET if the alert lasts. */
+/* Takes ownership of LABELS. ENDS_WALL_MS is UNSET if the alert lasts. */
 static void add_alert(
 	json_t *list, json_t *labels, const struct notification *b, int64_t ends_wall_ms)
 {
@@ -281,11 +281,11 @@ static void alertmanager_close(void *state)
 }
 
 /* Alertmanager has 400 for an alert that fails its validation, and also for plain HTTP on a port with TLS. */
-static void judge(const struct post_answer *answer, struct delivery_result *out)
+static void classify_alertmanager(const struct post_response *response, struct delivery_result *out)
 {
 	static const char *const invalid[] = {
 		"invalid label", "invalid annotations", "label pair", "start time", NULL};
-	post_judge_refusal(answer, invalid, out);
+	post_classify_rejection(response, invalid, out);
 }
 
 static struct delivery *alertmanager_start(
@@ -299,7 +299,7 @@ static struct delivery *alertmanager_start(
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = alerts,
 		.timeout_ms = m->timeout_ms,
-		.judge = judge};
+		.classify = classify_alertmanager};
 	return post_start(a->curl, &post, done, arg);
 }
 

@@ -43,7 +43,7 @@ static json_t *mattermost_message(const char *text)
 	return json_pack("{s:s}", "text", text);
 }
 
-/* Nobody is called by a name that happens to be "@everyone". */
+/* allowed_mentions is empty, so that a name such as "@everyone" notifies nobody. */
 static json_t *discord_message(const char *text)
 {
 	return json_pack("{s:s, s:{s:[]}}", "content", text, "allowed_mentions", "parse");
@@ -81,7 +81,7 @@ static void discord_allow(json_t *message, const char *template)
 
 #define CARD_BLOCKS_MAX 50 /* a card may have 28 kB */
 
-/* Teams takes cards. Each line is a block, because a card joins the lines of one text. */
+/* Teams accepts cards. Each line is a block, because a card joins the lines of one text. */
 static json_t *teams_message(const char *text)
 {
 	json_t *blocks = json_array();
@@ -180,7 +180,7 @@ static const char *const message_errors[] = {
 	NULL};
 // clang-format on
 
-/* Refusals of the account with the status 400 for which there is better advice than the general one. */
+/* Rejections of the account with the status 400 for which there is better advice than the general one. */
 static const struct {
 	const char *code, *meaning;
 } account_errors[] = {
@@ -192,21 +192,21 @@ static const struct {
 
 /*
  * Slack documents: 400, the message is wrong or its user is gone; 403 and 404, the hook may not post, or its room is gone; 410, the
- * room is archived; 429 with Retry-After, too many messages; 500, try again. While a hook is refused, its messages wait for an
+ * room is archived; 429 with Retry-After, too many messages; 500, try again. While a hook is rejected, its messages wait for an
  * operator, who can repair it.
  */
-void chat_judge(const struct post_answer *answer, struct delivery_result *out)
+void chat_classify(const struct post_response *response, struct delivery_result *out)
 {
-	long status = answer->code == CURLE_OK ? answer->status : 0;
-	post_judge_refusal(answer, message_errors, out);
+	long status = response->code == CURLE_OK ? response->status : 0;
+	post_classify_rejection(response, message_errors, out);
 	if (status == 401 || status == 403 || status == 404)
-		post_deny(answer, "the chat does not accept this URL or token", out);
+		post_deny(response, "the chat does not accept this URL or token", out);
 	/* Discord restricts an IP address that keeps using a deleted webhook. */
-	if (status == 404 && strstr(answer->text, "Unknown Webhook"))
+	if (status == 404 && strstr(response->text, "Unknown Webhook"))
 		out->pause_ms = 24 * HOUR_MS;
 	for (size_t i = 0; status == 400 && i < ARRAY_LEN(account_errors); i++)
-		if (strstr(answer->text, account_errors[i].code))
-			post_deny(answer, account_errors[i].meaning, out);
+		if (strstr(response->text, account_errors[i].code))
+			post_deny(response, account_errors[i].meaning, out);
 }
 
 /* The caller frees the URL. Parameters of the user, such as thread_id, are kept. */
@@ -236,7 +236,7 @@ static struct delivery *chat_start(
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = dump_json(message, JSON_COMPACT),
 		.timeout_ms = m->timeout_ms,
-		.judge = chat_judge};
+		.classify = chat_classify};
 	ensure(post.body);
 	struct delivery *d = post_start(chat->curl, &post, done, arg);
 	free(url);
@@ -248,7 +248,7 @@ static struct delivery *chat_start(
 
 NOTIFICATION_HEARS(struct chat_options)
 
-/* All chats bear one message a second, and a few more at once (docs.slack.dev, "Rate limits"). */
+/* All chats accept one message a second, and a few more at once (docs.slack.dev, "Rate limits"). */
 #define CHAT_CHANNEL(type)                                                                         \
 	const struct channel_type type##_channel = {.options = &type##_schema,                     \
 		.hears = hears,                                                                    \

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The channel types for chats that take a message with one POST to a secret URL, their "incoming webhooks". */
+/* The channel types for chats that accept a message with one POST to a secret URL, their "incoming webhooks". */
 #ifndef QUORATE_NOTIFY_CHAT_H
 #define QUORATE_NOTIFY_CHAT_H
 
@@ -14,6 +14,6 @@ struct chat_options {
 extern const struct channel_type slack_channel, mattermost_channel, discord_channel, teams_channel;
 
 /* Maps a chat service's response to a delivery result. */
-void chat_judge(const struct post_answer *answer, struct delivery_result *out);
+void chat_classify(const struct post_response *response, struct delivery_result *out);
 
 #endif

@@ -9,8 +9,8 @@ static const char *escape_slack(char c)
 	return c == '"' ? NULL : html_replacement(c, 0);
 }
 
-/* In Markdown a backslash takes the meaning of a character away. It does not help against "@all", which calls everybody:
- * there a character without width stands behind the "@". */
+/* In Markdown a backslash escapes a character. It does not help against "@all", which notifies
+ * everybody, so a zero-width space follows the "@". */
 static const char *escape_markdown(char c)
 {
 	static const char *const escaped[] = {
@@ -23,8 +23,8 @@ static const char *escape_markdown(char c)
 	return NULL;
 }
 
-/* Chatwork acts upon words in brackets, such as [toall], and has no way to take their meaning away. So a character without
- * width stands behind the bracket. */
+/* Chatwork interprets words in brackets, such as [toall], and has no escape for them. So a
+ * zero-width space follows the bracket. */
 static const char *escape_chatwork(char c)
 {
 	return c == '[' ? "[\u200b" : NULL;

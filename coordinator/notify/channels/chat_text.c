@@ -207,13 +207,13 @@ char *chat_title(const struct notification *notification, const struct chat_mark
 
 /* ---- the whole text */
 
-/* How long each text may be: the headline and the rows. */
+/* The length budget of the headline and of each row. */
 struct shares {
 	size_t chars[NOTIFICATION_ROWS_MAX + 1], n, total;
 	bool has_optional_rows;
 };
 
-/* Takes what is too much from the longest texts. The others, such as the case, stay whole. */
+/* Cuts the excess from the longest texts. The others, such as the case, stay whole. */
 static void shorten(struct shares *s, size_t max_chars)
 {
 	while (s->total > max_chars) {
@@ -246,7 +246,7 @@ static size_t repeated_chars(const struct writer *w, const struct notification *
 	return text ? chat_width(w->markup, "\n") + chat_width(w->markup, text) : 0;
 }
 
-static struct shares share_out(
+static struct shares allot_lengths(
 	struct writer *w, const struct notification *notification, bool has_optional_rows)
 {
 	struct shares s = {.n = notification->n + 1, .has_optional_rows = has_optional_rows};
@@ -273,9 +273,9 @@ static void add_row(struct writer *w, const char *label, const char *text, size_
 
 static void add_usual_text(struct writer *w, const struct notification *notification)
 {
-	struct shares s = share_out(w, notification, true);
+	struct shares s = allot_lengths(w, notification, true);
 	if (s.total > w->markup->max_chars)
-		s = share_out(w, notification, false);
+		s = allot_lengths(w, notification, false);
 	add_cut(w, reader_of(notification->headline, false), s.chars[0]);
 	for (size_t i = 0; i < notification->n; i++)
 		if (s.has_optional_rows || !notification->row[i].is_optional)

@@ -86,7 +86,7 @@ static struct delivery *chatwork_start(
 		.headers = post_header(NULL, mem_printf("X-ChatWorkToken: %s", c->options->token)),
 		.body = post_form(form, ARRAY_LEN(form)),
 		.timeout_ms = m->timeout_ms,
-		.judge = chat_judge};
+		.classify = chat_classify};
 	free(text);
 	notification_free(notification);
 	return post_start(c->curl, &post, done, arg);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The mail channel: its keys in coordinator.yml, and the way from a message to a submission. The password is read from a
+ * The mail channel: its keys in coordinator.yml, and the conversion of a message to a submission. The password is read from a
  * file when the configuration is read, and is wiped with the channel.
  */
 #include "coordinator/notify/channels/email.h"
@@ -282,8 +282,8 @@ static void delivery_free(struct delivery *d)
 	free(d);
 }
 
-/* Visitors choose the addresses of direct mails, so the refusal of one address must not make the channel count as failing. */
-static void judge_direct(const struct delivery *d, struct delivery_result *result)
+/* Visitors choose the addresses of direct mails, so the rejection of one address must not make the channel count as failing. */
+static void classify_direct(const struct delivery *d, struct delivery_result *result)
 {
 	int status = d->to.item[0].status;
 	if (status < 400 || result->outcome == DELIVERY_BUSY)
@@ -306,7 +306,7 @@ static void finish(struct delivery *d, struct delivery_result result)
 	void *arg = d->arg;
 	result.receipts = receipts;
 	if (d->direct)
-		judge_direct(d, &result);
+		classify_direct(d, &result);
 	delivery_free(d);
 	done(arg, &result);
 	free(receipts);

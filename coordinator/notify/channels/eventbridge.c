@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * PutEvents (docs.aws.amazon.com, EventBridge API reference), signed by libcurl with Signature Version 4. EventBridge cannot
- * recognize a repeated event, so the id of the message stands in its detail.
+ * recognize a repeated event, so the id of the message is in its detail.
  */
 #include "coordinator/notify/channels/eventbridge.h"
 
@@ -99,38 +99,38 @@ static enum delivery_outcome outcome_of_entry(const char *code)
 }
 
 /* The status 200 may say that the event was not accepted. */
-static void judge_entry(const char *text, struct delivery_result *out)
+static void classify_entry(const char *text, struct delivery_result *out)
 {
-	json_t *answer = json_loads(text, 0, NULL);
-	const json_t *entry = json_array_get(json_object_get(answer, "Entries"), 0);
+	json_t *response = json_loads(text, 0, NULL);
+	const json_t *entry = json_array_get(json_object_get(response, "Entries"), 0);
 	const char *code = value_text(entry, "ErrorCode", NULL);
-	if (value_int(answer, "FailedEntryCount", 0) > 0) {
+	if (value_int(response, "FailedEntryCount", 0) > 0) {
 		out->outcome = outcome_of_entry(code);
 		snprintf(out->error, sizeof(out->error),
 			"EventBridge did not accept the event: %.60s", code ? code : "no reason");
 	}
-	json_decref(answer);
+	json_decref(response);
 }
 
-/* 400 is the answer to a wrong signature, a wrong event, and too many events alike; its body names the exception. */
-static void judge(const struct post_answer *answer, struct delivery_result *out)
+/* EventBridge responds with 400 to a wrong signature, an invalid event and too many events alike; the body names the exception. */
+static void classify_put_events(const struct post_response *response, struct delivery_result *out)
 {
 	static const char *const too_large[] = {"Total size of the entries", NULL};
-	long status = answer->code == CURLE_OK ? answer->status : 0;
-	post_judge_refusal(answer, too_large, out);
+	long status = response->code == CURLE_OK ? response->status : 0;
+	post_classify_rejection(response, too_large, out);
 	if (status == 200) {
-		judge_entry(answer->text, out);
-	} else if (status == 400 && strstr(answer->text, "ThrottlingException")) {
+		classify_entry(response->text, out);
+	} else if (status == 400 && strstr(response->text, "ThrottlingException")) {
 		out->outcome = DELIVERY_BUSY;
-		post_error(answer, out);
+		post_error(response, out);
 	} else if (out->outcome != DELIVERY_DEAD && (status == 400 || status == 403)) {
-		post_deny(answer,
+		post_deny(response,
 			"AWS does not accept the access key, its permissions, or the name of the bus",
 			out);
 	}
 }
 
-/* The event for M. If it is too long, the votes go, which take most of the room. */
+/* The event for M. If it is too long, the votes are omitted, since they are most of its size. */
 static char *make_request(const struct eventbridge *e, const struct outgoing *m)
 {
 	json_t *detail = json_deep_copy(m->message), *data = json_object_get(detail, "data");
@@ -154,7 +154,7 @@ static char *make_request(const struct eventbridge *e, const struct outgoing *m)
 	return out;
 }
 
-/* Takes REQUEST, the body for OPERATION. */
+/* Takes ownership of REQUEST, the body for OPERATION. */
 static struct post make_post(
 	const struct eventbridge *e, const char *operation, char *request, int64_t timeout_ms)
 {
@@ -175,17 +175,17 @@ static struct delivery *eventbridge_start(
 {
 	const struct eventbridge *e = state;
 	struct post post = make_post(e, "PutEvents", make_request(e, m), m->timeout_ms);
-	post.judge = judge;
+	post.classify = classify_put_events;
 	return post_start(e->curl, &post, done, arg);
 }
 
 /* ---- a test */
 
 /* The key need not have the right to describe the bus. The test event that follows reports every other error. */
-static void judge_bus(const struct post_answer *answer, struct delivery_result *out)
+static void classify_bus(const struct post_response *response, struct delivery_result *out)
 {
-	if (answer->code != CURLE_OK || answer->status < 400 ||
-		!strstr(answer->text, "ResourceNotFoundException"))
+	if (response->code != CURLE_OK || response->status < 400 ||
+		!strstr(response->text, "ResourceNotFoundException"))
 		return;
 	out->outcome = DELIVERY_DENIED;
 	snprintf(out->error, sizeof(out->error),
@@ -202,7 +202,7 @@ static struct delivery *eventbridge_verify(
 		make_post(e, "DescribeEventBus", dump_json(request, JSON_COMPACT), timeout_ms);
 	ensure(post.body);
 	json_decref(request);
-	post.judge = judge_bus;
+	post.classify = classify_bus;
 	return post_start(e->curl, &post, done, arg);
 }
 

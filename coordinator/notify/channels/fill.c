@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ESCAPED_MAX 6 /* as many bytes may stand for one */
+#define ESCAPED_MAX 6 /* the most bytes that one byte becomes when it is escaped */
 #define LABEL       "label."
 
 struct facts {
@@ -32,7 +32,7 @@ const char *const fill_names[] = {"headline", "text", "id", "type", "time", "cas
 	"severity", "state", "monitor", "target", "service", "memo", "probe", "organization",
 	"reason", "reason_code", "since", "ended", "url", "message", NULL};
 
-/* Where the values of most names stand in the message, in the order of fill_names. */
+/* The paths of most values in the message, in the order of fill_names. */
 static const char *const paths[] = {NULL, NULL, NULL, "type", "timestamp", "data.case", "data.kind",
 	"data.severity", "data.state", "data.monitor.name", "data.monitor.target",
 	"data.monitor.service", "data.monitor.memo", "data.probe.name", "data.organization",
@@ -59,7 +59,7 @@ void facts_free(struct facts *facts)
 	free(facts);
 }
 
-/* The value of NAME as text; the caller frees it. What the message does not say is "". */
+/* The value of NAME as text; the caller frees it. A value that the message lacks is "". */
 static char *value_of(struct facts *facts, const char *name)
 {
 	if (strncmp(name, LABEL, strlen(LABEL)) == 0) {
@@ -84,7 +84,7 @@ static char *value_of(struct facts *facts, const char *name)
 	return dump_json(message, JSON_COMPACT); /* "message" */
 }
 
-/* ---- places */
+/* ---- escaping */
 
 static void add_form(struct buf *out, char c)
 {
@@ -103,7 +103,7 @@ static bool has_room(struct facts *facts, size_t n)
 	return true;
 }
 
-/* Takes VALUE. */
+/* Frees VALUE. */
 static void add_value(struct buf *out, char *value, enum fill_place place)
 {
 	if (place == FILL_HEADER)
@@ -190,7 +190,7 @@ json_t *fill_json(const json_t *template, struct facts *facts)
 	return out;
 }
 
-/* ---- mistakes */
+/* ---- validation */
 
 static bool is_known(const char *name)
 {

@@ -58,7 +58,7 @@ static json_t *make_cloudevent(const char *id, const struct notification *notifi
 
 /* ---- Alertmanager */
 
-#define NEVER "0001-01-01T00:00:00Z" /* the end of an alert that lasts */
+#define NEVER "0001-01-01T00:00:00Z" /* the end time of an alert that is still firing */
 
 /* The FNV-1a hash of the labels. */
 static void set_fingerprint(json_t *alert)
@@ -71,7 +71,7 @@ static void set_fingerprint(json_t *alert)
 	free(text);
 }
 
-/* Adds what Alertmanager itself knows of ALERT. Returns whether it lasts. */
+/* Adds the fields that Alertmanager itself would add to ALERT. Returns whether it is firing. */
 static bool complete_alert(json_t *alert)
 {
 	const char *end = value_text(alert, "endsAt", NULL);
@@ -185,7 +185,7 @@ static json_t *make_mackerel(const char *id, const struct notification *notifica
 		a->monitor.memo ? a->monitor.memo : "", "imageUrl", "alert", alert);
 }
 
-/* ---- all of them */
+/* ---- the table of formats */
 
 typedef json_t *(*make_fn)(const char *id, const struct notification *notification);
 

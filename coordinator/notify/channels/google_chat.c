@@ -72,7 +72,7 @@ static struct delivery *google_chat_start(
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = make_body(notification),
 		.timeout_ms = m->timeout_ms,
-		.judge = chat_judge};
+		.classify = chat_classify};
 	struct delivery *d = post_start(chat->curl, &post, done, arg);
 	free(url);
 	notification_free(notification);

@@ -78,7 +78,7 @@ static struct delivery *gotify_start(
 		.headers = post_header(headers, mem_printf("X-Gotify-Key: %s", o->token)),
 		.body = make_body(notification),
 		.timeout_ms = m->timeout_ms,
-		.judge = chat_judge};
+		.classify = chat_classify};
 	struct delivery *d = post_start(channel->curl, &post, done, arg);
 	free(url);
 	notification_free(notification);

@@ -14,8 +14,8 @@
 EVP_PKEY *jwt_key_parse(const char *pem);
 /* The same for the key in SECRET. NULL and WHY: there is none. */
 EVP_PKEY *jwt_key_read(const struct channel_secret *secret, char why[CHANNEL_WHY_SIZE]);
-/* The assertion with CLAIMS, which are taken, and with the times from now on. KEY is from jwt_key_parse(). The caller wipes and
- * frees the text. */
+/* The assertion with CLAIMS and the current times. Takes ownership of CLAIMS. KEY is from
+ * jwt_key_parse(). The caller wipes and frees the text. */
 char *jwt_assertion(EVP_PKEY *key, json_t *claims);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * LINE, Messaging API (developers.line.biz). A request with a retry key that LINE has accepted before is refused with 409, so
+ * LINE, Messaging API (developers.line.biz). A request with a retry key that LINE has accepted before is rejected with 409, so
  * nobody gets a message twice.
  */
 #include "coordinator/notify/channels/line.h"
@@ -53,14 +53,14 @@ static const struct schema options_schema = {.name = "line",
 
 /* 409: LINE has accepted the message before. 429 with "monthly limit" can be temporary: a large broadcast of the same
  * account reserves messages while it runs. */
-void line_judge(const struct post_answer *answer, struct delivery_result *out)
+void line_classify(const struct post_response *response, struct delivery_result *out)
 {
-	long status = answer->code == CURLE_OK ? answer->status : 0;
-	chat_judge(answer, out);
+	long status = response->code == CURLE_OK ? response->status : 0;
+	chat_classify(response, out);
 	if (status == 409) {
 		*out = (struct delivery_result){.outcome = DELIVERY_DONE};
-	} else if (status == 429 && strstr(answer->text, "monthly limit")) {
-		post_deny(answer, "the account has reached its monthly message limit", out);
+	} else if (status == 429 && strstr(response->text, "monthly limit")) {
+		post_deny(response, "the account has reached its monthly message limit", out);
 	}
 }
 
@@ -95,7 +95,7 @@ static struct delivery *line_start(
 		.headers = post_header(headers, make_retry_key(m->key)),
 		.body = dump_json(message, JSON_COMPACT),
 		.timeout_ms = m->timeout_ms,
-		.judge = line_judge};
+		.classify = line_classify};
 	ensure(post.body);
 	struct delivery *d = post_start(line->curl, &post, done, arg);
 	json_decref(message);

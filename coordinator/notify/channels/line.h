@@ -14,6 +14,6 @@ struct line_options {
 };
 
 /* Maps a response to a delivery result, according to LINE's documentation. */
-void line_judge(const struct post_answer *answer, struct delivery_result *out);
+void line_classify(const struct post_response *response, struct delivery_result *out);
 
 #endif

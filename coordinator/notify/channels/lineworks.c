@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * LINE WORKS, API 2.0 (developers.worksmobile.com, "Authentication with a Service Account" and "Send messages"). An access
- * token is valid for a day. It is asked for when there is none, and again when LINE WORKS does not accept it any more.
+ * token is valid for a day. It is requested when there is none, and again when LINE WORKS does not accept it any more.
  */
 #include "coordinator/notify/channels/lineworks.h"
 
@@ -83,14 +83,14 @@ struct delivery {
 	struct curl_loop *curl;
 	char *url, *body; /* of the message */
 	char *token;      /* SECRET; NULL: there is none yet */
-	/* the one that is on its way, for the token or with the message */
+	/* the running request, for the token or with the message */
 	struct delivery *request;
 	int64_t timeout_ms;
 	delivery_fn done;
 	void *arg;
 };
 
-static void forget(char **secret)
+static void wipe_secret(char **secret)
 {
 	if (*secret)
 		OPENSSL_cleanse(*secret, strlen(*secret));
@@ -105,7 +105,7 @@ static void lineworks_close(void *state)
 		d->lineworks = NULL;
 	OPENSSL_cleanse(l->secret, sizeof(l->secret));
 	EVP_PKEY_free(l->key);
-	forget(&l->token);
+	wipe_secret(&l->token);
 	free(l->url);
 	free(l);
 }
@@ -137,7 +137,7 @@ static void delivery_free(struct delivery *d)
 		post_cancel(d->request);
 	if (d->lineworks)
 		DL_DELETE(d->lineworks->deliveries, d);
-	forget(&d->token);
+	wipe_secret(&d->token);
 	free(d->url);
 	free(d->body);
 	free(d);
@@ -152,15 +152,15 @@ static void finish(struct delivery *d, const struct delivery_result *result)
 }
 
 /* 401: the token is not valid any more. The next attempt gets a new one. */
-static void judge_message(const struct post_answer *answer, struct delivery_result *out)
+static void classify_message(const struct post_response *response, struct delivery_result *out)
 {
-	struct delivery *d = answer->arg;
-	chat_judge(answer, out);
-	if (answer->code != CURLE_OK || answer->status != 401)
+	struct delivery *d = response->arg;
+	chat_classify(response, out);
+	if (response->code != CURLE_OK || response->status != 401)
 		return;
 	out->outcome = DELIVERY_FAILED;
 	if (d->lineworks)
-		forget(&d->lineworks->token);
+		wipe_secret(&d->lineworks->token);
 }
 
 static void on_message(void *arg, const struct delivery_result *result)
@@ -178,22 +178,22 @@ static void send_message(struct delivery *d)
 		.headers = post_header(headers, mem_printf("Authorization: Bearer %s", d->token)),
 		.body = mem_strdup(d->body),
 		.timeout_ms = d->timeout_ms,
-		.judge = judge_message,
-		.judge_arg = d};
+		.classify = classify_message,
+		.classify_arg = d};
 	d->request = post_start(d->curl, &post, on_message, d);
 }
 
-/* Takes the token from the answer. */
-static void judge_token(const struct post_answer *answer, struct delivery_result *out)
+/* Classifies the response to a token request, and stores the token. */
+static void classify_token(const struct post_response *response, struct delivery_result *out)
 {
-	struct delivery *d = answer->arg;
-	chat_judge(answer, out);
+	struct delivery *d = response->arg;
+	chat_classify(response, out);
 	if (out->outcome == DELIVERY_DEAD || out->outcome == DELIVERY_DENIED)
-		post_deny(
-			answer, "LINE WORKS issued no access token for this service account", out);
+		post_deny(response, "LINE WORKS issued no access token for this service account",
+			out);
 	if (out->outcome != DELIVERY_DONE)
 		return;
-	json_t *body = json_loads(answer->text, 0, NULL);
+	json_t *body = json_loads(response->text, 0, NULL);
 	const char *token = value_text(body, "access_token", NULL);
 	if (token && !strpbrk(token, " \r\n")) {
 		d->token = mem_strdup(token);
@@ -214,13 +214,13 @@ static void on_token(void *arg, const struct delivery_result *result)
 		return;
 	}
 	if (d->lineworks) {
-		forget(&d->lineworks->token);
+		wipe_secret(&d->lineworks->token);
 		d->lineworks->token = mem_strdup(d->token);
 	}
 	send_message(d);
 }
 
-static void ask_for_token(struct delivery *d)
+static void request_access_token(struct delivery *d)
 {
 	const struct lineworks *l = d->lineworks;
 	char *assertion =
@@ -232,10 +232,10 @@ static void ask_for_token(struct delivery *d)
 	struct post post = {.url = l->options->auth_url,
 		.body = post_form(form, ARRAY_LEN(form)),
 		.timeout_ms = d->timeout_ms,
-		.judge = judge_token,
-		.judge_arg = d};
+		.classify = classify_token,
+		.classify_arg = d};
 	d->request = post_start(d->curl, &post, on_token, d);
-	forget(&assertion);
+	wipe_secret(&assertion);
 }
 
 static struct delivery *lineworks_start(
@@ -261,14 +261,14 @@ static struct delivery *lineworks_start(
 	if (d->token)
 		send_message(d);
 	else
-		ask_for_token(d);
+		request_access_token(d);
 	json_decref(message);
 	free(text);
 	notification_free(notification);
 	return d;
 }
 
-/* A bot may send 240 messages a minute, and half of that for long. */
+/* A bot may send 240 messages a minute, and half of that as a sustained rate. */
 NOTIFICATION_HEARS(struct lineworks_options)
 
 const struct channel_type lineworks_channel = {

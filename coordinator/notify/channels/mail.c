@@ -151,7 +151,7 @@ static void put_recipients(struct buf *out, const struct strings *to)
 }
 
 /*
- * All mails of an alert answer to a mail that was never sent. So they are one thread, whichever of them arrive, and also
+ * All mails of an alert reply to a mail that was never sent. So they are one thread, whichever of them arrive, and also
  * when the alert is opened a second time.
  */
 static void put_thread(struct buf *out, const struct mail *mail, const struct notification *b)
@@ -196,7 +196,7 @@ static void put_related(struct buf *out, const char *html, const char *image)
 /* The last headers and the parts. HTML and IMAGE may be NULL. */
 static void put_body(struct buf *out, const char *text, const char *html, const char *image)
 {
-	/* Nobody's "out of office" should answer (RFC 3834). */
+	/* Prevents automatic replies, such as "out of office" (RFC 3834). */
 	put(out, "Auto-Submitted: auto-generated\r\nX-Auto-Response-Suppress: All\r\n");
 	put(out,
 		"MIME-Version: 1.0\r\nContent-Type: multipart/alternative;\r\n boundary=\"" BOUNDARY

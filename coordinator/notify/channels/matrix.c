@@ -57,16 +57,16 @@ static const struct schema options_schema = {.name = "matrix",
 	.check = check_style};
 
 /* Before version 1.10 of the specification, only the body says how long to wait. */
-static void judge(const struct post_answer *answer, struct delivery_result *out)
+static void classify_matrix(const struct post_response *response, struct delivery_result *out)
 {
-	json_t *body = answer->code == CURLE_OK ? json_loads(answer->text, 0, NULL) : NULL;
+	json_t *body = response->code == CURLE_OK ? json_loads(response->text, 0, NULL) : NULL;
 	int64_t wait_ms = value_int(body, "retry_after_ms", 0);
-	struct post_answer whole = *answer;
+	struct post_response whole = *response;
 	if (whole.retry_after_s == 0 && wait_ms > 0)
 		whole.retry_after_s = (wait_ms - 1) / 1000 + 1;
-	chat_judge(&whole, out);
+	chat_classify(&whole, out);
 	if (text_same(value_text(body, "errcode", NULL), "M_FORBIDDEN"))
-		post_deny(answer, SAY_MATRIX_FORBIDDEN, out);
+		post_deny(response, SAY_MATRIX_FORBIDDEN, out);
 	json_decref(body);
 }
 
@@ -76,9 +76,9 @@ static bool is_short_lived(const char *token)
 	return strncmp(token, "mat_", strlen("mat_")) == 0;
 }
 
-static void judge_short_lived(const struct post_answer *answer, struct delivery_result *out)
+static void classify_short_lived(const struct post_response *response, struct delivery_result *out)
 {
-	judge(answer, out);
+	classify_matrix(response, out);
 	if (out->outcome == DELIVERY_DONE)
 		out->warning =
 			"a token that begins with mat_ expires, by default after 5 minutes; use one from a login by password, or from 'mas-cli manage issue-compatibility-token'";
@@ -129,7 +129,7 @@ static struct delivery *matrix_start(
 		.headers = post_header(headers, mem_printf("Authorization: Bearer %s", o->token)),
 		.body = make_body(notification),
 		.timeout_ms = m->timeout_ms,
-		.judge = is_short_lived(o->token) ? judge_short_lived : judge};
+		.classify = is_short_lived(o->token) ? classify_short_lived : classify_matrix};
 	struct delivery *d = post_start(channel->curl, &post, done, arg);
 	free(url);
 	notification_free(notification);

@@ -101,15 +101,15 @@ static void *ntfy_open(
 
 /* ntfy 2.21 sometimes responds with 403 to a valid token when requests from one address overlap. So this status is not reported
  * at once. A wrong token gets 401. */
-static void judge(const struct post_answer *answer, struct delivery_result *out)
+static void classify_ntfy(const struct post_response *response, struct delivery_result *out)
 {
-	chat_judge(answer, out);
-	if (answer->code == CURLE_OK && answer->status == 403) {
+	chat_classify(response, out);
+	if (response->code == CURLE_OK && response->status == 403) {
 		out->outcome = DELIVERY_FAILED;
-		post_error(answer, out);
+		post_error(response, out);
 		post_explain(out, "the topic requires a token that may write to it");
-	} else if (answer->status == 429 && strstr(answer->text, "daily message quota")) {
-		post_deny(answer, SAY_NTFY_QUOTA, out);
+	} else if (response->status == 429 && strstr(response->text, "daily message quota")) {
+		post_deny(response, SAY_NTFY_QUOTA, out);
 	}
 }
 
@@ -152,7 +152,7 @@ static struct delivery *ntfy_start(
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = make_body(topic, notification),
 		.timeout_ms = m->timeout_ms,
-		.judge = judge};
+		.classify = classify_ntfy};
 	if (ntfy->token[0])
 		post.headers = post_header(
 			post.headers, mem_printf("Authorization: Bearer %s", ntfy->token));

@@ -163,8 +163,8 @@ static bool is_token(const char *text)
 	return c && c != text && *c == '\0';
 }
 
-/* Whether BODY has a token. One without a lifetime is used once. */
-static bool take_token(struct oauth *o, const json_t *body)
+/* Stores the token of BODY; false: there is none. One without a lifetime is used once. */
+static bool store_token(struct oauth *o, const json_t *body)
 {
 	const char *token = json_string_value(json_object_get(body, "access_token"));
 	int64_t lifetime_s = strtoll(value_text(body, "expires_in", "0"), NULL, 10);
@@ -189,17 +189,18 @@ static void add_error_code(const json_t *body, struct delivery_result *out)
 }
 
 /* Without a token no message can be sent, so no failure is the fault of a message. */
-static void judge(const struct post_answer *answer, struct delivery_result *out)
+static void classify_token_response(
+	const struct post_response *response, struct delivery_result *out)
 {
-	json_t *body = json_loads(answer->text, 0, NULL);
-	post_judge(answer, out);
-	if (out->outcome != DELIVERY_DONE || !take_token(answer->arg, body)) {
+	json_t *body = json_loads(response->text, 0, NULL);
+	post_classify(response, out);
+	if (out->outcome != DELIVERY_DONE || !store_token(response->arg, body)) {
 		struct delivery_result cause = {0};
-		post_error(answer, &cause);
+		post_error(response, &cause);
 		add_error_code(body, &cause);
 		snprintf(out->error, sizeof(out->error), "no OAuth access token: %.200s",
 			cause.error);
-		if (answer->status == 400 || answer->status == 401)
+		if (response->status == 400 || response->status == 401)
 			out->outcome = DELIVERY_DENIED; /* RFC 6749, section 5.2 */
 		else if (out->outcome != DELIVERY_BUSY)
 			out->outcome = DELIVERY_FAILED;
@@ -233,7 +234,7 @@ struct delivery *oauth_request(
 	const struct post post = {.url = o->url,
 		.body = make_form(o),
 		.timeout_ms = timeout_ms,
-		.judge = judge,
-		.judge_arg = o};
+		.classify = classify_token_response,
+		.classify_arg = o};
 	return post_start(curl, &post, done, arg);
 }

@@ -31,12 +31,12 @@ struct oauth *oauth_new(
 /* No request may be running. NULL: nothing happens. */
 void oauth_free(struct oauth *o);
 
-/* The cached token, borrowed until the loop turns; NULL: there is none, or it expires soon. */
+/* The cached token, borrowed until control returns to the loop; NULL: there is none, or it expires soon. */
 const char *oauth_token(const struct oauth *o);
 /* Requests a token; post_cancel() ends the request. After DELIVERY_DONE, oauth_newest() has the token. */
 struct delivery *oauth_request(
 	struct oauth *o, struct curl_loop *curl, int64_t timeout_ms, delivery_fn done, void *arg);
-/* The token that was issued last, whatever its lifetime; borrowed until the loop turns. */
+/* The token that was issued last, whatever its lifetime; borrowed until control returns to the loop. */
 const char *oauth_newest(const struct oauth *o);
 /* The mail server has rejected the cached token. */
 void oauth_expire(struct oauth *o);

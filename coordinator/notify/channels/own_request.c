@@ -62,7 +62,7 @@ static enum fill_place place_of(const struct pairs *headers)
 									     : FILL_TEXT;
 }
 
-/* ---- mistakes */
+/* ---- validation */
 
 /* PLACE is the path of TEMPLATE in the channel. */
 static void check_names(

@@ -25,7 +25,7 @@
 #include <string.h>
 
 #define EVENTS_URL        "https://events.pagerduty.com/v2/enqueue"
-#define SUMMARY_MAX_BYTES 1024 /* it may have so many characters */
+#define SUMMARY_MAX_BYTES 1024 /* PagerDuty's limit, in characters */
 #define KEY_CHARS         32
 
 /* ---- its keys in coordinator.yml */
@@ -170,7 +170,7 @@ static json_t *event_new(const struct pager_options *options,
 	return event;
 }
 
-/* Takes EVENT. */
+/* Takes ownership of EVENT. */
 static char *text_of(json_t *event)
 {
 	char *text = dump_json(event, JSON_COMPACT);
@@ -229,14 +229,15 @@ static void *pager_open(
 }
 
 /* 202: accepted; 400: the event or its key is wrong; 429: too many; others: try again. */
-static void judge(const struct post_answer *answer, struct delivery_result *out)
+static void classify_pagerduty(const struct post_response *response, struct delivery_result *out)
 {
 	static const char *const invalid[] = {"invalid event", NULL};
 
-	post_judge_refusal(answer, invalid, out);
-	if (answer->code == CURLE_OK && answer->status == 400 &&
-		(strcasestr(answer->text, "routing key") || strstr(answer->text, "routing_key")))
-		post_deny(answer, "PagerDuty does not accept the integration key", out);
+	post_classify_rejection(response, invalid, out);
+	if (response->code == CURLE_OK && response->status == 400 &&
+		(strcasestr(response->text, "routing key") ||
+			strstr(response->text, "routing_key")))
+		post_deny(response, "PagerDuty does not accept the integration key", out);
 }
 
 struct delivery {
@@ -258,14 +259,14 @@ static void delivery_free(struct delivery *d)
 
 static void on_response(void *arg, const struct delivery_result *result);
 
-/* Takes EVENT. */
+/* Takes ownership of EVENT. */
 static void send_event(struct delivery *d, char *event)
 {
 	struct post post = {.url = d->url,
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = event,
 		.timeout_ms = d->timeout_ms,
-		.judge = judge};
+		.classify = classify_pagerduty};
 
 	d->request = post_start(d->curl, &post, on_response, d);
 }

@@ -32,7 +32,7 @@
 #define CALLS_PATH      "/api/v1/calls/"
 #define SECRET_BYTES    24
 #define RING_S          "20" /* Twilio may add 5 s, and a voicemail answers after about 30 s */
-#define TALK_MAX_MS     INT64_C(300000) /* for a call of which nothing is heard any more */
+#define TALK_MAX_MS     INT64_C(300000) /* the timeout of a call without further callbacks */
 #define POLL_MS         10000
 #define REFUSED_WAIT_MS 1000
 #define ROUNDS          3 /* how often the whole list is called */
@@ -91,9 +91,10 @@ struct phone {
 struct delivery {
 	struct delivery *prev, *next; /* in phone.deliveries */
 	struct phone *phone;
-	char *key;             /* of the attempt */
-	char *text;            /* what people hear */
-	size_t earlier, calls; /* of earlier attempts, and with those that this one has begun */
+	char *key;  /* of the attempt */
+	char *text; /* the spoken text */
+	size_t earlier,
+		calls; /* the calls of earlier attempts; and the total, including this attempt */
 	char secret[2 * SECRET_BYTES + 1]; /* of the present call; "": there is none */
 	struct phone_keys keys;            /* a test is settled when somebody has heard it */
 	bool resumed; /* an earlier run has placed the call; its secret comes with Twilio's next request */
@@ -103,13 +104,13 @@ struct delivery {
 	bool called_back;        /* a request of Twilio about this call has arrived */
 	struct twilio_call call; /* as Twilio's API has last described it */
 	struct delivery
-		*asking;   /* the request for a call or its status, while Twilio has not answered */
-	struct timer poll; /* runs until the next request for the status */
-	struct timer timer; /* begins the next call, or ends the delivery */
-	int64_t timeout_ms; /* of a request */
-	size_t refused;     /* requests in a row that led to no call */
+		*pending_request; /* the running request for a call or its status; NULL: none */
+	struct timer poll;        /* runs until the next request for the status */
+	struct timer timer;       /* begins the next call, or ends the delivery */
+	int64_t timeout_ms;       /* of a request */
+	size_t refused;           /* requests in a row that led to no call */
 	struct delivery_result
-		denial; /* the last of them that refused the account; zero: none did */
+		denial; /* the last of them that rejected the account; zero: none did */
 	struct delivery_result result;
 	delivery_fn done;
 	void *arg;
@@ -166,8 +167,8 @@ static void phone_close(void *state)
 static void delivery_free(struct delivery *d)
 {
 	struct phone *phone = d->phone;
-	if (d->asking)
-		post_cancel(d->asking);
+	if (d->pending_request)
+		post_cancel(d->pending_request);
 	timer_clear(&d->timer);
 	timer_clear(&d->poll);
 	DL_DELETE(phone->deliveries, d);
@@ -198,15 +199,15 @@ static void finish(struct delivery *d, enum delivery_outcome outcome, const char
 
 /* ---- calls */
 
-static void judge(const struct post_answer *answer, struct delivery_result *out)
+static void classify_call(const struct post_response *response, struct delivery_result *out)
 {
-	struct delivery *d = answer->arg;
-	twilio_judge(answer, "Twilio does not call this number", out);
+	struct delivery *d = response->arg;
+	twilio_classify(response, "Twilio does not call this number", out);
 	if (out->outcome == DELIVERY_DONE)
-		twilio_call_read(&d->call, answer->text);
+		twilio_call_read(&d->call, response->text);
 }
 
-/* Asks for a call with FORM, which is taken. NULL: asks for the status of the present call. */
+/* Requests a call with FORM, or with NULL the status of the current call. Takes ownership of FORM. */
 static void request(struct delivery *d, char *form, delivery_fn done)
 {
 	const struct phone *phone = d->phone;
@@ -216,9 +217,9 @@ static void request(struct delivery *d, char *form, delivery_fn done)
 		.headers = post_header(NULL, mem_strdup(phone->authorization)),
 		.body = form,
 		.timeout_ms = d->timeout_ms,
-		.judge = judge,
-		.judge_arg = d};
-	d->asking = post_start(phone->tools.curl, &post, done, d);
+		.classify = classify_call,
+		.classify_arg = d};
+	d->pending_request = post_start(phone->tools.curl, &post, done, d);
 	free(url);
 }
 
@@ -231,7 +232,7 @@ static bool awaits_callback(const struct delivery *d)
 static void on_polled(void *arg, const struct delivery_result *result UNUSED)
 {
 	struct delivery *d = arg;
-	d->asking = NULL;
+	d->pending_request = NULL;
 	if (awaits_callback(d))
 		timer_set(d->call.is_over ? &d->timer : &d->poll, POLL_MS);
 }
@@ -252,12 +253,12 @@ static void store_call(struct delivery *d)
 	json_decref(resume_data);
 }
 
-/* A number that cannot be called must not keep the others from being called. The account may be refused for some numbers only,
+/* A number that cannot be called must not keep the others from being called. The account may be rejected for some numbers only,
  * such as those of one country, so the message waits only when no number can be called. */
-static void on_asked(void *arg, const struct delivery_result *result)
+static void on_call_requested(void *arg, const struct delivery_result *result)
 {
 	struct delivery *d = arg;
-	d->asking = NULL;
+	d->pending_request = NULL;
 	if (result->outcome == DELIVERY_DONE || d->placed) {
 		d->placed = true;
 		if (!d->test)
@@ -282,7 +283,7 @@ static void on_asked(void *arg, const struct delivery_result *result)
 		finish(d, result->outcome, NULL);
 }
 
-static void ask_for_call(struct delivery *d)
+static void request_call(struct delivery *d)
 {
 	struct phone *phone = d->phone;
 	rand_hex(d->secret, SECRET_BYTES);
@@ -293,7 +294,7 @@ static void ask_for_call(struct delivery *d)
 	/* Only a test uses the last field. Detection delays the message, and can mistake a person for a machine; an alert needs
 	 * a key anyway. */
 	size_t n_fields = ARRAY_LEN(form) - !d->test;
-	request(d, post_form(form, n_fields), on_asked);
+	request(d, post_form(form, n_fields), on_call_requested);
 	free(url);
 }
 
@@ -318,8 +319,8 @@ static void end_call(struct delivery *d)
 		finish(d, DELIVERY_UNANSWERED, "nobody has pressed a key");
 }
 
-/* Lets a resumed call that has ended stand for D, if D repeats its attempt. */
-static void take_resumed_outcome(struct delivery *d)
+/* Adopts the outcome of a resumed call that has ended, if D repeats its attempt. */
+static void adopt_resumed_outcome(struct delivery *d)
 {
 	struct phone *phone = d->phone;
 	if (d->test)
@@ -333,18 +334,18 @@ static void take_resumed_outcome(struct delivery *d)
 }
 
 /* The turn of D has come, or its call has ended. After a wait the message may no longer be due, so the outbox decides again. */
-static void go_on(void *arg)
+static void advance_call(void *arg)
 {
 	struct delivery *d = arg;
 	if (!d->placed)
-		take_resumed_outcome(d);
+		adopt_resumed_outcome(d);
 	if (d->placed) {
 		end_call(d);
 	} else if (d->waited && !d->test) {
 		d->result.pause_ms = 1;
 		finish(d, DELIVERY_BUSY, "the channel was making another call");
 	} else {
-		ask_for_call(d);
+		request_call(d);
 	}
 }
 
@@ -356,7 +357,7 @@ static struct delivery *delivery_new(struct phone *phone, delivery_fn done, void
 	d->done = done;
 	d->arg = arg;
 	d->waited = phone->deliveries != NULL;
-	timer_init(&d->timer, phone->tools.loop, go_on, d);
+	timer_init(&d->timer, phone->tools.loop, advance_call, d);
 	timer_init(&d->poll, phone->tools.loop, poll_status, d);
 	DL_APPEND(phone->deliveries, d);
 	return d;
@@ -424,8 +425,8 @@ static bool is_machine(const char *answered_by)
 	return strncmp(answered_by, "machine", 7) == 0 || strcmp(answered_by, "fax") == 0;
 }
 
-static char *say(const struct delivery *d, enum phone_phrase phrase, const struct call_offer *offer,
-	const char *url)
+static char *make_twiml(const struct delivery *d, enum phone_phrase phrase,
+	const struct call_offer *offer, const char *url)
 {
 	enum notification_language language = (enum notification_language)d->phone->style.language;
 	char *menu = phone_has_menu(phrase) && !d->test
@@ -444,7 +445,7 @@ static char *say(const struct delivery *d, enum phone_phrase phrase, const struc
 }
 
 /* Acts upon a genuine request, which has come to URL. */
-static void react(struct delivery *d, const struct callback *callback, const char *url,
+static void handle_callback(struct delivery *d, const struct callback *callback, const char *url,
 	struct callback_reaction *out)
 {
 	const char *keys = value_text(callback->form, "Digits", "");
@@ -465,7 +466,7 @@ static void react(struct delivery *d, const struct callback *callback, const cha
 	timer_set(&d->timer, over || !phone_has_menu(step.phrase) ? 0 : TALK_MAX_MS);
 	name_person(d, out);
 	out->act = step.act;
-	out->text = say(d, step.phrase, &offer, url);
+	out->text = make_twiml(d, step.phrase, &offer, url);
 }
 
 static bool is_secret_of(const struct delivery *d, const char *secret)
@@ -474,7 +475,7 @@ static bool is_secret_of(const struct delivery *d, const char *secret)
 	return n > 0 && n == strlen(d->secret) && CRYPTO_memcmp(d->secret, secret, n) == 0;
 }
 
-static enum callback_verdict phone_answer(
+static enum callback_verdict phone_callback(
 	struct delivery *d, const struct callback *callback, struct callback_reaction *out)
 {
 	if (!d->resumed && !is_secret_of(d, callback->secret))
@@ -484,7 +485,7 @@ static enum callback_verdict phone_answer(
 		       twilio_verify(d->phone->token, url, callback->form, callback->signature);
 	if (genuine) {
 		snprintf(d->secret, sizeof(d->secret), "%s", callback->secret);
-		react(d, callback, url, out);
+		handle_callback(d, callback, url, out);
 	}
 	free(url);
 	return genuine ? CALLBACK_GENUINE : CALLBACK_FORGED;
@@ -507,6 +508,6 @@ const struct channel_type phone_channel = {
 	.close = phone_close,
 	.start = phone_start,
 	.cancel = delivery_free,
-	.answer = phone_answer,
+	.answer = phone_callback,
 	.resume = phone_resume,
 };

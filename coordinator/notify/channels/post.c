@@ -12,24 +12,24 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ANSWER_MAX_BYTES  65536
-#define CONNECT_MAX_MS    10000
-#define RETRY_AFTER_MAX_S 3600 /* nobody should wait a day for an alert */
+#define RESPONSE_MAX_BYTES 65536
+#define CONNECT_MAX_MS     10000
+#define RETRY_AFTER_MAX_S  3600 /* nobody should wait a day for an alert */
 
 struct delivery {
 	struct curl_loop *curl;
 	CURL *easy;
 	struct curl_slist *headers;
 	char *body;
-	char text[POST_TEXT_SIZE]; /* the beginning of the answer */
+	char text[POST_TEXT_SIZE]; /* the beginning of the response */
 	size_t received_bytes;
-	post_judge_fn judge;
-	void *judge_arg;
+	post_classify_fn classify;
+	void *classify_arg;
 	delivery_fn done;
 	void *arg;
 };
 
-/* A very long answer is cut off. */
+/* A very long response is cut off. */
 static size_t on_answer(char *data, size_t one, size_t n, void *arg)
 {
 	struct delivery *d = arg;
@@ -37,7 +37,7 @@ static size_t on_answer(char *data, size_t one, size_t n, void *arg)
 	if (kept < room)
 		memcpy(d->text + kept, data, one * n < room - kept ? one * n : room - kept);
 	d->received_bytes += one * n;
-	return d->received_bytes <= ANSWER_MAX_BYTES ? one * n : 0;
+	return d->received_bytes <= RESPONSE_MAX_BYTES ? one * n : 0;
 }
 
 static void delivery_free(struct delivery *d)
@@ -48,7 +48,7 @@ static void delivery_free(struct delivery *d)
 	free(d);
 }
 
-/* Some receivers say in X-RateLimit-Reset when they take messages again, as a Unix time. */
+/* Some receivers say in X-RateLimit-Reset when they accept messages again, as a Unix time. */
 static int64_t until_reset_s(CURL *easy)
 {
 	struct curl_header *reset;
@@ -63,20 +63,20 @@ static void on_transfer(void *arg, CURL *easy, CURLcode code)
 	struct delivery *d = arg;
 	struct delivery_result result = {0};
 	curl_off_t retry_after_s = 0, sent_bytes = 0;
-	struct post_answer answer = {.code = code, .text = d->text, .arg = d->judge_arg};
+	struct post_response response = {.code = code, .text = d->text, .arg = d->classify_arg};
 	delivery_fn done = d->done;
 	void *done_arg = d->arg;
-	(void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &answer.status);
+	(void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &response.status);
 	(void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after_s);
-	(void)curl_easy_getinfo(easy, CURLINFO_HTTP_CONNECTCODE, &answer.proxy_status);
+	(void)curl_easy_getinfo(easy, CURLINFO_HTTP_CONNECTCODE, &response.proxy_status);
 	(void)curl_easy_getinfo(easy, CURLINFO_SIZE_UPLOAD_T, &sent_bytes);
-	answer.sent = sent_bytes > 0;
-	answer.retry_after_s = retry_after_s;
-	if (answer.status == 429 && retry_after_s == 0)
-		answer.retry_after_s = until_reset_s(easy);
-	if (code == CURLE_WRITE_ERROR && d->received_bytes > ANSWER_MAX_BYTES)
-		answer.code = CURLE_OK; /* we cut it off; its status counts */
-	d->judge(&answer, &result);
+	response.sent = sent_bytes > 0;
+	response.retry_after_s = retry_after_s;
+	if (response.status == 429 && retry_after_s == 0)
+		response.retry_after_s = until_reset_s(easy);
+	if (code == CURLE_WRITE_ERROR && d->received_bytes > RESPONSE_MAX_BYTES)
+		response.code = CURLE_OK; /* we cut it off; its status counts */
+	d->classify(&response, &result);
 	delivery_free(d);
 	done(done_arg, &result);
 }
@@ -102,20 +102,20 @@ char *post_form(const struct post_pair *form, size_t n)
 	return buf_take(&out);
 }
 
-void post_error(const struct post_answer *answer, struct delivery_result *out)
+void post_error(const struct post_response *response, struct delivery_result *out)
 {
-	if (answer->code == CURLE_OK)
-		snprintf(out->error, sizeof(out->error), SAY_HTTP_STATUS, answer->status);
-	else if (answer->code == CURLE_REMOTE_ACCESS_DENIED)
+	if (response->code == CURLE_OK)
+		snprintf(out->error, sizeof(out->error), SAY_HTTP_STATUS, response->status);
+	else if (response->code == CURLE_REMOTE_ACCESS_DENIED)
 		snprintf(out->error, sizeof(out->error), "%s", CHANNEL_NOT_PERMITTED);
-	else if (answer->proxy_status >= 300)
+	else if (response->proxy_status >= 300)
 		snprintf(out->error, sizeof(out->error), CHANNEL_PROXY_REFUSES,
-			answer->proxy_status);
+			response->proxy_status);
 	/* A longer `timeout` would not help to connect, which has a limit of its own. */
-	else if (answer->code == CURLE_OPERATION_TIMEDOUT && answer->sent)
+	else if (response->code == CURLE_OPERATION_TIMEDOUT && response->sent)
 		snprintf(out->error, sizeof(out->error), "%s", SAY_RECEIVER_SLOW);
 	else
-		snprintf(out->error, sizeof(out->error), "%s", curl_easy_strerror(answer->code));
+		snprintf(out->error, sizeof(out->error), "%s", curl_easy_strerror(response->code));
 }
 
 void post_explain(struct delivery_result *out, const char *meaning)
@@ -124,10 +124,11 @@ void post_explain(struct delivery_result *out, const char *meaning)
 	snprintf(out->error + n, sizeof(out->error) - n, ": %s", meaning);
 }
 
-void post_deny(const struct post_answer *answer, const char *meaning, struct delivery_result *out)
+void post_deny(
+	const struct post_response *response, const char *meaning, struct delivery_result *out)
 {
 	*out = (struct delivery_result){.outcome = DELIVERY_DENIED};
-	post_error(answer, out);
+	post_error(response, out);
 	post_explain(out, meaning);
 }
 
@@ -137,42 +138,42 @@ static bool asks_for_pause(long status, int64_t retry_after_s)
 	return status == 429 || ((status >= 502 && status <= 504) && retry_after_s > 0);
 }
 
-void post_judge(const struct post_answer *answer, struct delivery_result *out)
+void post_classify(const struct post_response *response, struct delivery_result *out)
 {
-	long status = answer->code == CURLE_OK ? answer->status : 0;
-	int64_t retry_after_s = answer->retry_after_s;
+	long status = response->code == CURLE_OK ? response->status : 0;
+	int64_t retry_after_s = response->retry_after_s;
 	out->outcome = DELIVERY_FAILED;
 	if (status >= 200 && status < 300) {
 		out->outcome = DELIVERY_DONE;
 		return;
 	}
-	post_error(answer, out);
+	post_error(response, out);
 	if (asks_for_pause(status, retry_after_s)) {
 		out->outcome = DELIVERY_BUSY;
 		out->pause_ms = 1000 * (retry_after_s < RETRY_AFTER_MAX_S ? retry_after_s
 									  : RETRY_AFTER_MAX_S);
 	} else if (status == 410) {
-		post_deny(answer, "the receiver is gone", out);
+		post_deny(response, "the receiver is gone", out);
 	} else if (status >= 300 && status < 400) {
 		post_explain(out, SAY_REDIRECT_REFUSED);
 	}
 }
 
-void post_judge_refusal(
-	const struct post_answer *answer, const char *const *final, struct delivery_result *out)
+void post_classify_rejection(
+	const struct post_response *response, const char *const *final, struct delivery_result *out)
 {
-	long status = answer->code == CURLE_OK ? answer->status : 0;
-	post_judge(answer, out);
+	long status = response->code == CURLE_OK ? response->status : 0;
+	post_classify(response, out);
 	if (status != 400 && status != 413 && status != 422)
 		return;
-	while (*final && !strstr(answer->text, *final))
+	while (*final && !strstr(response->text, *final))
 		final++;
 	if (status == 413 || *final) {
 		out->outcome = DELIVERY_DEAD;
 		post_explain(out, "the receiver does not accept this message");
 	} else {
-		post_deny(answer, "the receiver refuses the request; check the channel's settings",
-			out);
+		post_deny(response,
+			"the receiver refuses the request; check the channel's settings", out);
 	}
 }
 
@@ -185,13 +186,13 @@ int post_check_url(const void *value, const char **why)
 		return 0;
 	CURLU *url = curl_url();
 	ensure(url);
-	/* curl forgives a third slash; we do not: "https:///x" has no host. */
-	bool fine = url_is_http(text) && url_split(text).host_port.n > 0 &&
-		    text[strcspn(text, " \t\r\n")] == '\0' &&
-		    curl_url_set(url, CURLUPART_URL, text, 0) == CURLUE_OK;
+	/* curl tolerates a third slash, but "https:///x" has no host. */
+	bool valid = url_is_http(text) && url_split(text).host_port.n > 0 &&
+		     text[strcspn(text, " \t\r\n")] == '\0' &&
+		     curl_url_set(url, CURLUPART_URL, text, 0) == CURLUE_OK;
 	curl_url_cleanup(url);
 	*why = "an http:// or https:// URL";
-	return fine ? 0 : -1;
+	return valid ? 0 : -1;
 }
 
 /* The field is no secret, so it must not hold a password or a token. */
@@ -252,8 +253,8 @@ struct delivery *post_start(
 	d->headers =
 		post->signer ? post->headers : post_header(post->headers, mem_strdup("Expect:"));
 	d->body = post->body;
-	d->judge = post->judge;
-	d->judge_arg = post->judge_arg;
+	d->classify = post->classify;
+	d->classify_arg = post->classify_arg;
 	d->done = done;
 	d->arg = arg;
 	set_options(d, post);

@@ -7,7 +7,7 @@
 
 /* The receiver's HTTP response. */
 #define POST_TEXT_SIZE 16384 /* an access token may have several kB */
-struct post_answer {
+struct post_response {
 	CURLcode code; /* CURLE_OK: the receiver has responded, and `status` is set */
 	long status;
 	bool sent; /* the body of the request, or a part of it, was sent */
@@ -19,17 +19,17 @@ struct post_answer {
 	const char *text;
 	void *arg; /* of the request */
 };
-/* Maps the response ANSWER to a delivery result for one channel type. OUT is zeroed before the call. */
-typedef void (*post_judge_fn)(const struct post_answer *answer, struct delivery_result *out);
+/* Maps the response RESPONSE to a delivery result for one channel type. OUT is zeroed before the call. */
+typedef void (*post_classify_fn)(const struct post_response *response, struct delivery_result *out);
 
 struct post {
 	const char *method;         /* static; NULL: POST */
 	const char *url;            /* copied */
-	struct curl_slist *headers; /* taken */
-	char *body;                 /* taken; NULL: the request is a GET */
+	struct curl_slist *headers; /* post_start() takes ownership */
+	char *body;                 /* likewise; NULL: the request is a GET */
 	int64_t timeout_ms;
-	post_judge_fn judge;
-	void *judge_arg; /* for a judge that extracts more from the response; may be NULL */
+	post_classify_fn classify;
+	void *classify_arg; /* for a classifier that extracts more from the response; may be NULL */
 	/* For AWS, "aws:amz:REGION:SERVICE", and an access key with its secret; all are copied. NULL: there is no signature. The
 	 * body must be below 1 MB: from there on libcurl sends a header "Expect", which otherwise is removed, and which it
 	 * would sign also without sending it. */
@@ -76,25 +76,26 @@ struct post_pair {
 /* The N fields of FORM as application/x-www-form-urlencoded, which is the type of a body without a header for it. The caller
  * frees the text. */
 char *post_form(const struct post_pair *form, size_t n);
-/* Appends the header TEXT, "name: value", which is taken. Returns the list. */
+/* Appends the header TEXT, "name: value", and frees TEXT. Returns the list. */
 struct curl_slist *post_header(struct curl_slist *headers, char *text);
 /* Sets the error to "HTTP status 500" or to libcurl's error message. It never contains the URL, which may have a token. */
-void post_error(const struct post_answer *answer, struct delivery_result *out);
+void post_error(const struct post_response *response, struct delivery_result *out);
 /* Adds MEANING to the error: "HTTP status 410: the receiver is gone". */
 void post_explain(struct delivery_result *out, const char *meaning);
-/* Marks OUT as a rejection of the account, with the status of ANSWER and MEANING in its error. */
-void post_deny(const struct post_answer *answer, const char *meaning, struct delivery_result *out);
+/* Marks OUT as a rejection of the account, with the status of RESPONSE and MEANING in its error. */
+void post_deny(
+	const struct post_response *response, const char *meaning, struct delivery_result *out);
 /*
  * The default mapping from HTTP status to delivery result. No failure is permanent: an archived room, for
  * example, can be restored.
  */
-void post_judge(const struct post_answer *answer, struct delivery_result *out);
+void post_classify(const struct post_response *response, struct delivery_result *out);
 /*
- * Like post_judge(), for receivers that return 400 and 422 both for an invalid message and for an invalid
+ * Like post_classify(), for receivers that return 400 and 422 both for an invalid message and for an invalid
  * account. Only 413, and a response that contains one of the strings in FINAL (NULL-terminated), concern the
  * message.
  */
-void post_judge_refusal(
-	const struct post_answer *answer, const char *const *final, struct delivery_result *out);
+void post_classify_rejection(const struct post_response *response, const char *const *final,
+	struct delivery_result *out);
 
 #endif

@@ -21,7 +21,7 @@
 
 /* ---- requests */
 
-/* Pushover also takes a number as a string. */
+/* Pushover also accepts a number as a string. */
 static long long number_in(const json_t *own, const char *name)
 {
 	const json_t *value = json_object_get(own, name);
@@ -78,9 +78,9 @@ static const struct {
 	{"expire", DELIVERY_DENIED}, {"sound", DELIVERY_DENIED}, {"url", DELIVERY_DENIED},
 	{"title", DELIVERY_DEAD}, {"message", DELIVERY_DEAD}};
 
-static void judge_rejection(const struct post_answer *answer, struct delivery_result *out)
+static void classify_rejection(const struct post_response *response, struct delivery_result *out)
 {
-	json_t *body = json_loads(answer->text, 0, NULL);
+	json_t *body = json_loads(response->text, 0, NULL);
 	size_t i = 0;
 	while (i < ARRAY_LEN(request_fields) && !json_object_get(body, request_fields[i].name))
 		i++;
@@ -88,34 +88,34 @@ static void judge_rejection(const struct post_answer *answer, struct delivery_re
 	bool is_pushovers = json_is_integer(status) && json_integer_value(status) == 0;
 	json_decref(body);
 	if (!is_pushovers) { /* a proxy or a filter may let the next attempt pass */
-		if (answer->status != 429)
+		if (response->status != 429)
 			out->outcome = DELIVERY_DENIED;
 		return;
 	}
-	if (answer->status == 429) {
-		post_deny(answer, SAY_PUSHOVER_QUOTA, out);
+	if (response->status == 429) {
+		post_deny(response, SAY_PUSHOVER_QUOTA, out);
 	} else if (i == ARRAY_LEN(request_fields)) {
-		post_deny(answer, SAY_PUSHOVER_REQUEST, out);
+		post_deny(response, SAY_PUSHOVER_REQUEST, out);
 	} else {
 		char *meaning = mem_printf(SAY_PUSHOVER_FIELD, request_fields[i].name);
-		post_deny(answer, meaning, out);
+		post_deny(response, meaning, out);
 		out->outcome = request_fields[i].outcome;
 		free(meaning);
 	}
 	out->pause_ms = REJECTED_PAUSE_MS;
 }
 
-void pushover_judge(const struct post_answer *answer, struct delivery_result *out)
+void pushover_classify(const struct post_response *response, struct delivery_result *out)
 {
-	post_judge(answer, out);
-	if (answer->code != CURLE_OK)
+	post_classify(response, out);
+	if (response->code != CURLE_OK)
 		return;
-	if (strstr(answer->text, "no active devices")) {
+	if (strstr(response->text, "no active devices")) {
 		*out = (struct delivery_result){
 			.outcome = DELIVERY_DENIED, .pause_ms = NO_DEVICE_PAUSE_MS};
 		snprintf(out->error, sizeof(out->error), "%s", SAY_PUSHOVER_NO_DEVICE);
-	} else if (answer->status / 100 == 4 && answer->status != 408 && out->pause_ms == 0) {
+	} else if (response->status / 100 == 4 && response->status != 408 && out->pause_ms == 0) {
 		/* A timeout, or a pause of a stated length, rejects nothing. */
-		judge_rejection(answer, out);
+		classify_rejection(response, out);
 	}
 }

@@ -8,6 +8,6 @@
 
 /* The request for NOTIFICATION, as a new object. OWN has the fields of the channel's `body`, and is borrowed. */
 json_t *pushover_message(const struct notification *notification, json_t *own);
-void pushover_judge(const struct post_answer *answer, struct delivery_result *out);
+void pushover_classify(const struct post_response *response, struct delivery_result *out);
 
 #endif

@@ -158,7 +158,7 @@ struct delivery {
 	char *key, *text;
 	char *unlinked_text;
 	unsigned unlinked; /* a bit for each number that gets unlinked_text */
-	bool test;         /* every refused number is reported to the person who tests */
+	bool test;         /* every rejected number is reported to the person who tests */
 	bool counted;      /* this attempt has added the message to sms.today */
 	bool billed;       /* Twilio has accepted a message of this attempt */
 	unsigned
@@ -222,12 +222,12 @@ static bool is_confirmed(const struct delivery *d)
 	return true;
 }
 
-static bool is_refusal(enum delivery_outcome outcome)
+static bool is_rejection(enum delivery_outcome outcome)
 {
 	return outcome == DELIVERY_DEAD || outcome == DELIVERY_DENIED;
 }
 
-/* Once a number has the message, the refusals of others are final: retries would hold back its newer messages. */
+/* Once a number has the message, the rejections of others are final: retries would hold back its newer messages. */
 static void finish(struct delivery *d)
 {
 	struct delivery_result result = d->result;
@@ -235,7 +235,7 @@ static void finish(struct delivery *d)
 	void *arg = d->arg;
 	json_t *unfinished = d->sms->unfinished;
 	char *receipts = NULL;
-	if (is_refusal(result.outcome) && d->reached && !d->test) {
+	if (is_rejection(result.outcome) && d->reached && !d->test) {
 		result.is_failing = result.outcome == DELIVERY_DENIED;
 		result.outcome = DELIVERY_DONE;
 		result.receipts = receipts = make_receipts(d);
@@ -259,16 +259,16 @@ static void finish(struct delivery *d)
 static void note_failure(struct delivery *d, const struct delivery_result *result)
 {
 	enum delivery_outcome worst = d->result.outcome;
-	if (is_refusal(result->outcome))
+	if (is_rejection(result->outcome))
 		log_warning(
 			"sms.refused number=%zu error=%s", d->next + 1, log_quote(result->error));
-	if (worst == DELIVERY_DONE || worst == DELIVERY_DEAD || !is_refusal(result->outcome))
+	if (worst == DELIVERY_DONE || worst == DELIVERY_DEAD || !is_rejection(result->outcome))
 		d->result = *result;
 }
 
-/* Requests the account's messages, or the one with SID, for the number that has its turn. Takes FORM. */
-static void request(
-	struct delivery *d, const char *sid, char *form, post_judge_fn judge, delivery_fn done)
+/* Requests the account's messages, or the one with SID, for the number that has its turn. Takes ownership of FORM. */
+static void request(struct delivery *d, const char *sid, char *form, post_classify_fn classify,
+	delivery_fn done)
 {
 	const struct sms *sms = d->sms;
 	char *url = mem_printf("%s%s%s.json", sms->url, sid ? "/" : "", sid ? sid : "");
@@ -276,20 +276,20 @@ static void request(
 		.headers = post_header(NULL, mem_strdup(sms->authorization)),
 		.body = form,
 		.timeout_ms = sid ? POLL_TIMEOUT_MS : d->timeout_ms,
-		.judge = judge,
-		.judge_arg = d};
+		.classify = classify,
+		.classify_arg = d};
 	d->request = post_start(sms->tools.curl, &post, done, d);
 	free(url);
 }
 
 /* ---- the status of accepted messages */
 
-/* Takes the message in a successful response. OUT is DONE unless the message is undelivered. */
-static void take_status(
-	struct delivery *d, const struct post_answer *answer, struct delivery_result *out)
+/* Reads the message's status from a successful response. OUT is DONE unless the message is undelivered. */
+static void read_message_status(
+	struct delivery *d, const struct post_response *response, struct delivery_result *out)
 {
 	struct twilio_message *m = &d->message[d->next];
-	twilio_message_read(m, answer->text);
+	twilio_message_read(m, response->text);
 	if (m->status != TWILIO_UNDELIVERED)
 		return;
 	d->reached &= ~(1u << d->next);
@@ -300,10 +300,10 @@ static void take_status(
 }
 
 /* A status request that fails says nothing about the message, which stays accepted. */
-static void judge_status(const struct post_answer *answer, struct delivery_result *out)
+static void classify_status(const struct post_response *response, struct delivery_result *out)
 {
-	if (answer->code == CURLE_OK && answer->status == 200)
-		take_status(answer->arg, answer, out);
+	if (response->code == CURLE_OK && response->status == 200)
+		read_message_status(response->arg, response, out);
 }
 
 static bool skip_to_pending(struct delivery *d)
@@ -327,7 +327,7 @@ static void end_round(struct delivery *d)
 		finish(d);
 }
 
-static void go_on(void *arg);
+static void advance_sms(void *arg);
 static void send_text(struct delivery *d, const char *text);
 
 static bool may_arrive_unlinked(const struct delivery *d)
@@ -360,37 +360,37 @@ static void on_response(void *arg, const struct delivery_result *result)
 	if (result->outcome != DELIVERY_DONE)
 		note_failure(d, result);
 	d->next++;
-	go_on(d);
+	advance_sms(d);
 }
 
 static void poll_next(struct delivery *d)
 {
 	if (skip_to_pending(d) && clock_now_ms() < d->polling_ends_at_ms)
-		request(d, d->message[d->next].sid, NULL, judge_status, on_response);
+		request(d, d->message[d->next].sid, NULL, classify_status, on_response);
 	else
 		end_round(d);
 }
 
 /* ---- sending */
 
-static void judge_sending(const struct post_answer *answer, struct delivery_result *out)
+static void classify_sending(const struct post_response *response, struct delivery_result *out)
 {
-	struct delivery *d = answer->arg;
+	struct delivery *d = response->arg;
 	char *refusal = mem_printf("Twilio rejected the SMS to …%s", last_digits(d, d->next));
-	d->message[d->next].error = twilio_judge(answer, refusal, out);
+	d->message[d->next].error = twilio_classify(response, refusal, out);
 	free(refusal);
 	if (out->outcome != DELIVERY_DONE)
 		return;
 	d->billed = true;
 	d->reached |= 1u << d->next;
-	take_status(d, answer, out);
+	read_message_status(d, response, out);
 }
 
 static void send_text(struct delivery *d, const char *text)
 {
 	struct post_pair form[] = {
 		{"To", d->sms->number[d->next]}, {"From", d->sms->from}, {"Body", text}};
-	request(d, NULL, post_form(form, ARRAY_LEN(form)), judge_sending, on_response);
+	request(d, NULL, post_form(form, ARRAY_LEN(form)), classify_sending, on_response);
 }
 
 /* A pause concerns all numbers. */
@@ -405,7 +405,7 @@ static void send_next(struct delivery *d)
 		send_text(d, d->text);
 }
 
-static void go_on(void *arg)
+static void advance_sms(void *arg)
 {
 	struct delivery *d = arg;
 	if (d->polls == 0)
@@ -446,7 +446,7 @@ static struct delivery *sms_start(
 		hold_back(d, now_ms);
 	d->text = sms_text(notification, sms->today == sms->most_a_day);
 	d->unlinked_text = sms_text_unlinked(notification, sms->today == sms->most_a_day);
-	timer_init(&d->timer, sms->tools.loop, go_on, d);
+	timer_init(&d->timer, sms->tools.loop, advance_sms, d);
 	timer_set(&d->timer, 0);
 	notification_free(notification);
 	return d;

@@ -17,11 +17,11 @@
 #define GSM_MAX_SEPTETS (2 * 153 - 1)
 #define UCS2_MAX_UNITS  (2 * 67 - 1)
 
-static const char *const last_words[NOTIFICATION_LANGUAGES] = {
+static const char *const limit_notice[NOTIFICATION_LANGUAGES] = {
 	"\nDaily limit reached: no more SMS for now.",
 	"\n1日の上限に達したためSMSを一時停止します"};
 
-static const char *const again[NOTIFICATION_LANGUAGES] = {" (sent again)", "（再送）"};
+static const char *const repeat_notice[NOTIFICATION_LANGUAGES] = {" (sent again)", "（再送）"};
 
 static bool is_gsm(const char *text)
 {
@@ -147,7 +147,7 @@ static char *compose_shortened(const struct notification *b, const char *end, si
 	return text;
 }
 
-/* Names give way to the link that acknowledges. They stay whole if it does not fit even then. */
+/* Names are shortened to make room for the link that acknowledges. They stay whole if it does not fit even then. */
 static char *compose_best(const struct notification *b, const char *end)
 {
 	static const size_t name_chars[] = {SIZE_MAX, 64, 32, 16, 8};
@@ -171,9 +171,9 @@ char *sms_text(const struct notification *notification, bool last)
 	const char *case_id = notification->own_text ? NULL : notification->case_id;
 	char *end = mem_printf("%s%.16s%s%s", case_id ? "\n" : "", case_id ? case_id : "",
 		     member_is_true(notification->message, "repeated")
-			     ? again[notification->language]
+			     ? repeat_notice[notification->language]
 			     : "",
-		     last ? last_words[notification->language] : ""),
+		     last ? limit_notice[notification->language] : ""),
 	     *text = compose_best(notification, end);
 	free(end);
 	return text;

@@ -47,7 +47,7 @@ static const struct {
 	{" 5.2.3 ", ANYWHERE, DELIVERY_DEAD},                     /* the same, for a mailbox */
 	{"message is too long", AT(SMTP_CONTENT), DELIVERY_DEAD}, /* Amazon SES */
 	{" 5.6.0 ", AT(SMTP_CONTENT), DELIVERY_DEAD},             /* the content is malformed */
-	/* Postfix and Exim refuse a sender only after RCPT, in the words that they have for a recipient. */
+	/* Postfix and Exim reject a sender only after RCPT, with the same wording as for a recipient. */
 	{"sender ", AT(SMTP_RECIPIENT), DELIVERY_DENIED},
 	{" 5.1.1 ", AT(SMTP_RECIPIENT), DELIVERY_DEAD},  /* the mailbox does not exist */
 	{" 5.1.2 ", AT(SMTP_RECIPIENT), DELIVERY_DEAD},  /* its domain does not exist */
@@ -62,8 +62,8 @@ static const struct {
 	{"mailbox unavailable", AT(SMTP_RECIPIENT), DELIVERY_DEAD},
 };
 
-/* Providers refuse an account at every stage, and in ever new words. So a permanent error is about the account unless it is known. */
-enum delivery_outcome smtp_reply_judge(enum smtp_stage stage, const char *reply)
+/* Providers reject an account at any stage, and with changing wording. So a permanent error is attributed to the account unless it is in `known`. */
+enum delivery_outcome smtp_reply_classify(enum smtp_stage stage, const char *reply)
 {
 	/* Microsoft 365 has too many connections of this mailbox, which other programs may use, too. */
 	if (strncmp(reply, "432 4.3.2", 9) == 0)

@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #define WATCH_MS  1000
-#define ANSWER_MS 120000 /* for each answer to a part of the mail; also curl's own limit */
+#define ANSWER_MS 120000 /* for each reply to a part of the mail; also curl's own limit */
 
 #define SOCKETS_MAX 16 /* curl tries a few addresses at the same time */
 
@@ -70,7 +70,7 @@ struct smtp_session {
 	size_t n_rcpt;                   /* how many RCPT commands were sent */
 	int rcpt_status[RECIPIENTS_MAX]; /* of the response to each; 0: there is none */
 	enum delivery_outcome rcpt_refusal[RECIPIENTS_MAX]; /* what a status from 400 on means */
-	enum delivery_outcome refusal;                      /* what `answer` means */
+	enum delivery_outcome refusal;                      /* what `error_reply` means */
 	enum smtp_stage refused_at;                         /* what it responds to */
 	CURLcode code;
 	long status, proxy_status;
@@ -80,7 +80,7 @@ struct smtp_session {
 	struct proxy proxy;
 	struct egress_rules rules;
 	struct egress egress;
-	char answer[CHANNEL_WHY_SIZE]; /* the last line that refused something */
+	char error_reply[CHANNEL_WHY_SIZE]; /* the last line with an error status */
 };
 
 static size_t read_mail(char *out, size_t one, size_t n, void *arg)
@@ -116,15 +116,15 @@ static int on_trace(CURL *easy UNUSED, curl_infotype type, char *data, size_t n,
 	return 0;
 }
 
-/* Keeps the status for each recipient, and for people the answers that refuse something: "550 5.1.1 no such user". */
+/* Records the status for each recipient, and the last error reply for people: "550 5.1.1 no such user". */
 static size_t on_answer(char *line, size_t one, size_t n, void *arg)
 {
 	struct smtp_session *d = arg;
 	if (d->stage == SMTP_RECIPIENT)
 		d->rcpt_status[d->n_rcpt - 1] = smtp_reply_status(line, one * n);
-	if (!smtp_reply_read_refusal(line, one * n, d->answer))
+	if (!smtp_reply_read_refusal(line, one * n, d->error_reply))
 		return one * n;
-	d->refusal = smtp_reply_judge(d->stage, d->answer);
+	d->refusal = smtp_reply_classify(d->stage, d->error_reply);
 	d->refused_at = d->stage;
 	if (d->stage == SMTP_RECIPIENT)
 		d->rcpt_refusal[d->n_rcpt - 1] = d->refusal;
@@ -134,8 +134,8 @@ static size_t on_answer(char *line, size_t one, size_t n, void *arg)
 /* ---- sockets */
 
 /*
- * When libcurl closes a connection, it says QUIT and waits for the answer, for minutes if there is none. It stops to wait
- * when nothing more can be read. HOW is that of shutdown().
+ * When libcurl closes a connection, it sends QUIT and waits for the reply, for minutes if there
+ * is none. It stops waiting when nothing more can be read. HOW is that of shutdown().
  */
 static void shut_sockets(struct smtp_session *d, int how)
 {
@@ -239,7 +239,7 @@ static void session_free(struct smtp_session *d)
 	free(d);
 }
 
-/* Notes what has become of each recipient. Returns how many of them the server has refused in this session. */
+/* Updates the state of each recipient. Returns how many of them the server has rejected in this session. */
 static size_t update_recipients(const struct smtp_session *d)
 {
 	struct recipients *r = d->recipients;
@@ -259,7 +259,7 @@ static size_t update_recipients(const struct smtp_session *d)
 }
 
 /* A connection that was lost after the final dot is tried again, although the server may have the mail: the Message-ID is the same. */
-static enum delivery_outcome judge(const struct smtp_session *d)
+static enum delivery_outcome classify_session(const struct smtp_session *d)
 {
 	size_t asked = recipients_count(d->recipients, RECIPIENT_WAITING),
 	       refused = update_recipients(d);
@@ -273,13 +273,13 @@ static enum delivery_outcome judge(const struct smtp_session *d)
 	}
 	/* The last refusal counts only if it ended the session. It may be that of one recipient. */
 	bool ended_it = d->status >= 400 &&
-			d->status == smtp_reply_status(d->answer, strlen(d->answer)) &&
+			d->status == smtp_reply_status(d->error_reply, strlen(d->error_reply)) &&
 			(d->refused_at != SMTP_RECIPIENT || d->refusal != DELIVERY_DEAD);
 	return ended_it ? d->refusal : DELIVERY_FAILED;
 }
 
-/* Says why the mail was not taken. An organization chooses the server, and what that says may come from inside of a network that
- * is not theirs: they get only its status. */
+/* Explains why the mail was not accepted. An organization chooses its server, whose reply may
+ * come from inside a network that is not theirs, so they get only its status. */
 static void explain(const struct smtp_session *d, char out[CHANNEL_WHY_SIZE])
 {
 	if (d->egress.refused && !d->egress.tried)
@@ -293,25 +293,25 @@ static void explain(const struct smtp_session *d, char out[CHANNEL_WHY_SIZE])
 	else if (has_no_mechanism(d))
 		snprintf(out, CHANNEL_WHY_SIZE,
 			"the mail server offers no login mechanism that the keys auth and oauth permit");
-	else if (!d->answer[0])
+	else if (!d->error_reply[0])
 		snprintf(out, CHANNEL_WHY_SIZE, "%s", curl_easy_strerror(d->code));
 	else if (d->filtered || d->discreet)
 		snprintf(out, CHANNEL_WHY_SIZE, "the mail server responded with status %.3s",
-			d->answer);
+			d->error_reply);
 	else
-		snprintf(out, CHANNEL_WHY_SIZE, "%s", d->answer);
+		snprintf(out, CHANNEL_WHY_SIZE, "%s", d->error_reply);
 }
 
 static void on_end(void *arg)
 {
 	struct smtp_session *d = arg;
-	struct delivery_result result = {.outcome = judge(d)};
+	struct delivery_result result = {.outcome = classify_session(d)};
 	bool denied = d->code == CURLE_LOGIN_DENIED && d->tried_login;
 	submission_fn done = d->done;
 	void *done_arg = d->arg;
 	char why[CHANNEL_WHY_SIZE];
 	explain(d, result.outcome == DELIVERY_DONE ? why : result.error);
-	if (result.outcome == DELIVERY_DONE && d->answer[0])
+	if (result.outcome == DELIVERY_DONE && d->error_reply[0])
 		log_warning("notify.recipient_refused answer=%s", log_quote(why));
 	session_free(d);
 	done(done_arg, &result, denied);
@@ -388,7 +388,7 @@ static bool permits(void *policy, const struct sockaddr *address)
 }
 
 /* The thread has copies of the rules, because the coordinator may read its configuration again meanwhile. */
-static void set_way(struct smtp_session *d, const struct submission *s)
+static void set_egress_rules(struct smtp_session *d, const struct submission *s)
 {
 	d->filtered = true;
 	policy_copy(&d->policy, s->policy);
@@ -417,7 +417,7 @@ struct smtp_session *submission_start(
 	set_server(d->easy, s);
 	set_login(d, s);
 	if (s->policy)
-		set_way(d, s);
+		set_egress_rules(d, s);
 	set_mail(d, s);
 	d->thread = thread_task_start(loop, transfer, on_end, d);
 	return d;

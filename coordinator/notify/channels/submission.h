@@ -34,7 +34,7 @@ struct submission {
 	struct recipients
 		*to; /* the mail goes to those that wait; borrowed, and updated at the end */
 	const char *mail;
-	int64_t timeout_ms; /* until the server is ready to take the mail */
+	int64_t timeout_ms; /* until the server is ready to accept the mail */
 	/* See channel_tools; copied. With a policy, errors omit the server's reply text. */
 	const struct policy *policy;
 	const struct proxy *proxy;

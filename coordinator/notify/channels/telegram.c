@@ -105,38 +105,38 @@ static int64_t new_id_in(const json_t *body)
 }
 
 /* Telegram has the status 400 for a wrong message and for a wrong chat. Only the description tells them apart. */
-static void judge_refusal(
-	const struct post_answer *answer, const json_t *body, struct delivery_result *out)
+static void classify_telegram_rejection(
+	const struct post_response *response, const json_t *body, struct delivery_result *out)
 {
 	const char *description = value_text(body, "description", "");
 	int64_t new_id = new_id_in(body);
 	char moved[100];
 	snprintf(moved, sizeof(moved), NEW_ID, (long long)new_id);
-	if (new_id != 0 || answer->status == 403) {
-		post_deny(answer, new_id != 0 ? moved : NO_RIGHTS, out);
+	if (new_id != 0 || response->status == 403) {
+		post_deny(response, new_id != 0 ? moved : NO_RIGHTS, out);
 		return;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(descriptions); i++) {
 		if (!strstr(description, descriptions[i].part))
 			continue;
-		post_deny(answer, descriptions[i].meaning, out);
+		post_deny(response, descriptions[i].meaning, out);
 		out->outcome = descriptions[i].outcome;
 		return;
 	}
 	/* A message without markup can hardly be wrong in another way. */
-	post_deny(answer, "Telegram does not let the bot post in this chat", out);
+	post_deny(response, "Telegram does not let the bot post in this chat", out);
 }
 
-void telegram_judge(const struct post_answer *answer, struct delivery_result *out)
+void telegram_classify(const struct post_response *response, struct delivery_result *out)
 {
-	json_t *body = answer->code == CURLE_OK ? json_loads(answer->text, 0, NULL) : NULL;
+	json_t *body = response->code == CURLE_OK ? json_loads(response->text, 0, NULL) : NULL;
 	int64_t wait_s = value_int(json_object_get(body, "parameters"), "retry_after", 0);
-	struct post_answer whole = *answer;
+	struct post_response whole = *response;
 	if (wait_s > 0)
 		whole.retry_after_s = wait_s;
-	chat_judge(&whole, out);
-	if (body && (answer->status == 400 || answer->status == 403))
-		judge_refusal(answer, body, out);
+	chat_classify(&whole, out);
+	if (body && (response->status == 400 || response->status == 403))
+		classify_telegram_rejection(response, body, out);
 	json_decref(body);
 }
 
@@ -208,11 +208,11 @@ static void delivery_free(struct delivery *d)
 	free(d);
 }
 
-static void judge(const struct post_answer *answer, struct delivery_result *out)
+static void classify_send_message(const struct post_response *response, struct delivery_result *out)
 {
-	struct delivery *d = answer->arg;
-	telegram_judge(answer, out);
-	json_t *body = out->outcome == DELIVERY_DENIED ? json_loads(answer->text, 0, NULL) : NULL;
+	struct delivery *d = response->arg;
+	telegram_classify(response, out);
+	json_t *body = out->outcome == DELIVERY_DENIED ? json_loads(response->text, 0, NULL) : NULL;
 	d->new_id = new_id_in(body);
 	json_decref(body);
 }
@@ -229,8 +229,8 @@ static void send_message(struct delivery *d)
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = dump_json(d->message, JSON_COMPACT),
 		.timeout_ms = d->timeout_ms,
-		.judge = judge,
-		.judge_arg = d};
+		.classify = classify_send_message,
+		.classify_arg = d};
 	ensure(post.body);
 	d->request = post_start(telegram->curl, &post, on_response, d);
 }

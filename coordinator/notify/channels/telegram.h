@@ -15,6 +15,6 @@ struct telegram_options {
 };
 
 /* Maps a response to a delivery result, according to the Bot API documentation. */
-void telegram_judge(const struct post_answer *answer, struct delivery_result *out);
+void telegram_classify(const struct post_response *response, struct delivery_result *out);
 
 #endif

@@ -15,8 +15,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SAY_MAX_BYTES 3000 /* <Say> takes 3,000 characters with a voice of Amazon Polly */
-#define KEY_WAIT_S    10   /* for a key, behind the last word */
+#define SAY_MAX_BYTES 3000 /* <Say> accepts 3,000 characters with a voice of Amazon Polly */
+#define KEY_WAIT_S    10   /* for a key, after the last word */
 
 /* ---- signatures */
 

@@ -46,15 +46,16 @@ static int error_in(const json_t *body, const char *member)
 }
 
 /* The message in a response repeats the number, so only the code is shown. */
-int twilio_judge(const struct post_answer *answer, const char *refusal, struct delivery_result *out)
+int twilio_classify(
+	const struct post_response *response, const char *refusal, struct delivery_result *out)
 {
-	long status = answer->code == CURLE_OK ? answer->status : 0;
-	post_judge(answer, out);
+	long status = response->code == CURLE_OK ? response->status : 0;
+	post_classify(response, out);
 	if (status == 401 || status == 403 || status == 404)
-		post_deny(answer, "Twilio does not accept the account or its token", out);
+		post_deny(response, "Twilio does not accept the account or its token", out);
 	if (status != 400)
 		return 0;
-	json_t *body = json_loads(answer->text, 0, NULL);
+	json_t *body = json_loads(response->text, 0, NULL);
 	int error = error_in(body, "code");
 	char *meaning = mem_printf("%s with its error %d", refusal, error);
 	out->outcome = twilio_outcome_of(error);

@@ -11,10 +11,10 @@
 enum delivery_outcome twilio_outcome_of(int error);
 /* Whether a carrier that blocks links can be the cause of ERROR. */
 bool twilio_may_be_filter(int error);
-/* Judges the response to a request for a call or an SMS. REFUSAL begins the explanation of the status 400. Returns Twilio's
+/* Classifies the response to a request for a call or an SMS. REFUSAL begins the explanation of the status 400. Returns Twilio's
  * error code; 0: there is none. */
-int twilio_judge(
-	const struct post_answer *answer, const char *refusal, struct delivery_result *out);
+int twilio_classify(
+	const struct post_response *response, const char *refusal, struct delivery_result *out);
 
 struct twilio_message {
 	enum twilio_status {

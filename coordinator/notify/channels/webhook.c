@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The webhook channel. Each attempt is one signed POST, and the answer is judged as Standard Webhooks 1.0.0 say: 2xx means
- * delivered, 410 stops the channel, 429 and similar answers ask for a pause, and after all other answers, redirects
- * included, the message is tried again. The URL is treated as a secret, because its path may have a token.
+ * The webhook channel. Each attempt is one signed POST, and the response is classified as in
+ * Standard Webhooks 1.0.0: 2xx means delivered, 410 stops the channel, 429 and similar responses
+ * ask for a pause, and after all others, redirects included, the message is retried. The URL is
+ * treated as a secret, because its path may have a token.
  */
 #include "coordinator/notify/channels/webhook.h"
 
@@ -87,7 +88,7 @@ static const struct schema options_schema = {.name = "webhook", .fields = option
 	.size_bytes = sizeof(struct webhook_options), .check = check_options};
 // clang-format on
 
-/* ---- what a channel keeps */
+/* ---- the state of a channel */
 
 struct webhook {
 	const struct webhook_options *options;
@@ -116,20 +117,20 @@ static void webhook_close(void *state)
 
 /* ---- an attempt */
 
-void webhook_judge(const struct post_answer *answer, struct delivery_result *out)
+void webhook_classify(const struct post_response *response, struct delivery_result *out)
 {
-	post_judge(answer, out);
-	if (answer->code == CURLE_OK && answer->status == 410)
+	post_classify(response, out);
+	if (response->code == CURLE_OK && response->status == 410)
 		out->outcome = DELIVERY_GONE;
 }
 
 /* github.com/caronc/apprise-api, "API Response Codes". Other programs with such a path mean success by 204. */
-static void judge_apprise(const struct post_answer *answer, struct delivery_result *out)
+static void classify_apprise(const struct post_response *response, struct delivery_result *out)
 {
-	webhook_judge(answer, out);
-	if (answer->code == CURLE_OK && answer->status == 424)
+	webhook_classify(response, out);
+	if (response->code == CURLE_OK && response->status == 424)
 		post_explain(out, SAY_APPRISE_FAILED);
-	if (out->outcome == DELIVERY_DONE && answer->status == 204)
+	if (out->outcome == DELIVERY_DONE && response->status == 204)
 		out->warning =
 			"HTTP status 204: if this is an Apprise API server, its key has no configuration, and nothing was sent";
 }
@@ -153,22 +154,25 @@ static struct curl_slist *request_apprise_log(struct curl_slist *headers, const 
 }
 
 /* Each retry repeats the message to the services that work, so only the first one comes soon. */
-static void judge_apprise_retry(const struct post_answer *answer, struct delivery_result *out)
+static void classify_apprise_retry(
+	const struct post_response *response, struct delivery_result *out)
 {
-	judge_apprise(answer, out);
-	if (answer->code == CURLE_OK && answer->status == 424 && has_several_services(answer->text))
+	classify_apprise(response, out);
+	if (response->code == CURLE_OK && response->status == 424 &&
+		has_several_services(response->text))
 		out->outcome = DELIVERY_DOUBTFUL;
 }
 
-static post_judge_fn judge_for(const struct webhook_options *options, const struct outgoing *m)
+static post_classify_fn classifier_for(
+	const struct webhook_options *options, const struct outgoing *m)
 {
 	const struct url_part path = url_split(options->webhook).path;
 	if (options->format == FORMAT_PUSHOVER)
-		return pushover_judge;
+		return pushover_classify;
 	if (!memmem(path.at, path.n, "/notify/", strlen("/notify/")))
-		return webhook_judge;
-	return m->error && strstr(m->error, SAY_APPRISE_FAILED) ? judge_apprise_retry
-								: judge_apprise;
+		return webhook_classify;
+	return m->error && strstr(m->error, SAY_APPRISE_FAILED) ? classify_apprise_retry
+								: classify_apprise;
 }
 
 static struct curl_slist *make_headers(
@@ -185,7 +189,7 @@ static struct curl_slist *make_headers(
 	return out;
 }
 
-/* The body of M, which may be the operator's own, and its type in *HEADERS. NULL: the format has no place for M. */
+/* The body of M, which may be the operator's own, and its type in *HEADERS. NULL: the format cannot represent M. */
 static char *make_body(const struct webhook_options *options, const struct outgoing *m,
 	struct curl_slist **headers)
 {
@@ -220,8 +224,8 @@ static struct delivery *webhook_start(
 		.headers = make_headers(headers, &w->keys, m->key, body),
 		.body = body,
 		.timeout_ms = m->timeout_ms,
-		.judge = judge_for(w->options, m)};
-	if (post.judge == judge_apprise_retry)
+		.classify = classifier_for(w->options, m)};
+	if (post.classify == classify_apprise_retry)
 		post.headers = request_apprise_log(post.headers, &w->options->headers);
 	return post_start(w->curl, &post, done, arg);
 }

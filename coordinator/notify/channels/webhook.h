@@ -21,6 +21,6 @@ extern const struct channel_type webhook_channel;
 extern const struct channel_type pushover_channel;
 
 /* Maps a response to a delivery result, according to Standard Webhooks. */
-void webhook_judge(const struct post_answer *answer, struct delivery_result *out);
+void webhook_classify(const struct post_response *response, struct delivery_result *out);
 
 #endif

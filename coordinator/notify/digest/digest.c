@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The digest lists only as many alerts as receivers take, who expect less than 20 kB. It counts all of them, and its link leads
+ * The digest lists only as many alerts as fit, since receivers expect less than 20 kB. It counts all of them, and its link leads
  * to the whole list.
  */
 #include "coordinator/notify/digest/digest.h"
@@ -30,7 +30,7 @@
 #define NAMED_BYTES      30 /* that an alert takes in the text for people, besides its name */
 #define NOTICES_MAX      5
 
-/* ---- what one message says */
+/* ---- the facts of one message */
 
 /* The newest of the former identities of ALERT shows whether it has returned to the severity of its opening. */
 static bool was_milder(const struct alert *alert)
@@ -235,7 +235,7 @@ static void copy_member(json_t *out, const json_t *from, const char *name)
 		json_object_set(out, name, value);
 }
 
-/* What the list says of ALERT; a new reference. */
+/* The list's entry for ALERT; a new reference. */
 static json_t *list_entry(const json_t *alert, enum group group)
 {
 	static const char *const members[] = {"case", "organization", "state", "kind", "severity",
@@ -331,7 +331,7 @@ static void list_notices(struct lists *l, const struct digest_item *items, size_
 	}
 }
 
-/* Where all alerts of the digest ID are, from the URL of one: ".../alerts/K7F-2QX". */
+/* The URL of the list of all alerts of the digest ID, derived from the URL of one: ".../alerts/K7F-2QX". */
 static json_t *list_url(const char *url, const char *id)
 {
 	const char *slash = url ? strrchr(url, '/') : NULL;

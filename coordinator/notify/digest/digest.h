@@ -32,10 +32,10 @@ struct digest_facts {
 	char fingerprint[9];
 	bool unconfirmed;
 	int64_t expires_wall_ms;
-	char case_id[8];    /* "K7F-2QX" */
-	char *organization; /* whose alert it is; NULL: the message is a notice */
-	char *reason;       /* the same for alerts that a message describes in the same words */
-	char *cause;        /* the same for alerts with the same host and reason */
+	char case_id[8];           /* "K7F-2QX" */
+	char *organization;        /* whose alert it is; NULL: the message is a notice */
+	char *reason;              /* equal for alerts that a message describes in the same words */
+	char *cause;               /* equal for alerts with the same host and reason */
 	struct json_block changes; /* those of an alert that is not closed */
 	struct traits traits;      /* only those of DIGEST_OPENED are read */
 };
@@ -55,7 +55,7 @@ struct digest_item {
 struct digest_frame {
 	const char *id; /* names the digest */
 	bool repeated;  /* the receiver may have it already */
-	/* Whether a trait of the alerts is worth to be named; NULL: it always is. */
+	/* Whether a trait of the alerts is worth naming; NULL: it always is. */
 	bool (*stands_out)(void *arg, const struct common_trait *trait);
 	void *arg;
 };

@@ -33,7 +33,7 @@ static void count_change(json_t *by_key, json_t *change, size_t alert)
 }
 
 /* Removes and returns the most frequent change that at least LEAST alerts have, or NULL. */
-static json_t *take_most_frequent(json_t *by_key, int64_t least)
+static json_t *pop_most_frequent(json_t *by_key, int64_t least)
 {
 	const char *key, *best = NULL;
 	json_t *change;
@@ -62,7 +62,7 @@ void shared_changes_add(json_t *data, const struct digest_item *items, size_t n)
 		json_decref(changes);
 	}
 	while (json_array_size(out) < SHARED_MAX &&
-		(change = take_most_frequent(by_key, n > 1 ? 2 : 1))) {
+		(change = pop_most_frequent(by_key, n > 1 ? 2 : 1))) {
 		json_object_del(change, "last_alert");
 		json_object_set_new(change, "of", json_integer((json_int_t)n));
 		change_words_set(change, NOTIFICATION_ENGLISH);

@@ -54,7 +54,7 @@ char *target_host(const char *target)
 
 /* ---- reading */
 
-static bool speaks(const json_t *vote, const char *kind)
+static bool supports_alert(const json_t *vote, const char *kind)
 {
 	return strcmp(value_text(vote, "verdict", ""), verdict_names[VERDICT_DOWN]) == 0 ||
 	       json_object_get(json_object_get(vote, "crossed"), kind);
@@ -71,7 +71,7 @@ static const char *lone_region(const json_t *votes, const char *kind)
 		const char *region = json_string_value(json_object_get(vote, "region"));
 		if (!region || strcmp(value_text(vote, "fate", ""), "counted") != 0)
 			continue;
-		if (!speaks(vote, kind))
+		if (!supports_alert(vote, kind))
 			others = true;
 		else if (!seen || strcmp(seen, region) == 0)
 			seen = region;

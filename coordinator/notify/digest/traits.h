@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Finds what many alerts have in common, such as an address or the issuer of their certificates. All functions are pure. They
- * count alerts only, so a caller has to judge whether a trait is more than a habit of all monitors.
+ * count alerts only, so a caller must decide whether a trait is simply common to all monitors.
  */
 #ifndef QUORATE_NOTIFY_TRAITS_H
 #define QUORATE_NOTIFY_TRAITS_H
@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* The traits of an alert, the most telling one first. */
+/* The traits of an alert, the most specific one first. */
 enum trait {
 	TRAIT_ADDRESS, /* the address that the probes connected to: "192.0.2.10" */
 	TRAIT_NETWORK, /* its network: "192.0.2.0/24"; of IPv6 a /48 */
@@ -28,7 +28,7 @@ extern const char *const trait_names[TRAIT_COUNT + 1];
 struct traits {
 	char *text[TRAIT_COUNT];
 };
-/* Reads the traits of ALERT, the document of an alert. OUT is owned by the caller. */
+/* Reads the traits of ALERT, a decoded alert. OUT is owned by the caller. */
 void traits_read(const struct alert *alert, struct traits *out);
 void traits_clear(struct traits *t);
 /* The host name in TARGET, as monitors have it: "https://shop.example.com/cart" or "shop.example.com:443". It is "" for an address.
@@ -43,7 +43,7 @@ struct common_trait {
 };
 #define TRAITS_LEAST   3  /* alerts that must have a trait in common */
 #define TRAITS_PERCENT 80 /* of all alerts */
-/* Finds what TRAITS_PERCENT of the N alerts have in common, the most telling trait first. Returns how many OUT got. */
+/* Finds what TRAITS_PERCENT of the N alerts have in common, the most specific trait first. Returns how many OUT got. */
 size_t traits_common(
 	const struct traits *const *all, size_t n, struct common_trait out[TRAIT_COUNT]);
 

@@ -50,8 +50,8 @@ struct delivery {
 	struct timer timer;
 	const struct inbox *inbox;
 	bool is_call;
-	post_judge_fn judge;
-	void *judge_arg;
+	post_classify_fn classify;
+	void *classify_arg;
 	delivery_fn done;
 	void *arg;
 };
@@ -66,13 +66,13 @@ static void respond_cb(void *arg)
 {
 	struct delivery d = *(struct delivery *)arg;
 	struct delivery_result result = {0};
-	const struct post_answer response = {
+	const struct post_response response = {
 		.code = d.inbox->status ? CURLE_OK : CURLE_OPERATION_TIMEDOUT,
 		.status = d.inbox->status,
 		.text = d.is_call ? d.inbox->call_text : d.inbox->text,
-		.arg = d.judge_arg};
+		.arg = d.classify_arg};
 
-	d.judge(&response, &result);
+	d.classify(&response, &result);
 	post_cancel(arg);
 	d.done(d.arg, &result);
 }
@@ -86,8 +86,8 @@ REPLACES struct delivery *post_start(
 	ensure(path);
 	*d = (struct delivery){.inbox = &inboxes[atoi(path + strlen("/inbox"))],
 		.is_call = strstr(path, "/Calls"),
-		.judge = post->judge,
-		.judge_arg = post->judge_arg,
+		.classify = post->classify,
+		.classify_arg = post->classify_arg,
 		.done = done,
 		.arg = arg};
 	print_message(post->url, post->body);
