@@ -3,7 +3,7 @@
  * The one definition of the cause of an alert. Pure. It reads only the document, so it also applies to a message in the outbox.
  *
  * A failure belongs to its host, and to a parent that is down (alerts/causes.h, which has the index). All monitors that lack votes
- * have one cause: the probes. For a wake-up and its incident, so have an organization's names of one domain that do not resolve.
+ * have one cause: the probes. A wake-up and its incident also group an organization's unresolved names by domain.
  * Each user of a cause selects among its members:
  *
  *   user                  selects

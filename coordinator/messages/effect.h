@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * How a message says whether it wakes or informs, which the planner decides. Each type of message has a usual effect, and a mark
- * gives it the other one. Released versions wrote the same form, so their queued messages keep their effect.
+ * Whether a message wakes its recipient or only informs; the planner decides that. Each type of
+ * message has a default effect, and a flag in the message overrides it. Released versions wrote
+ * the same format, so their queued messages keep their effect.
  */
 #ifndef QUORATE_EXPLAIN_EFFECT_H
 #define QUORATE_EXPLAIN_EFFECT_H
@@ -15,7 +16,7 @@ enum message_effect {
 
 /* A message that stands for several, such as a digest, is marked with EVENT_WAKES_MEMBER if one of them still wakes. */
 enum message_effect effect_of(const struct alert_event *message);
-/* Marks MESSAGE if its usual effect is the wrong one. */
+/* Sets the overriding flag in MESSAGE if its default effect differs from MUST_WAKE. */
 void effect_mark(struct alert_event *message, bool must_wake);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * A template is read once into a list of pieces. A section knows the piece behind its end, so that it can be skipped or repeated
- * without another look at the text.
+ * A template is parsed once into a list of pieces. A section has the index of its end, so that
+ * it can be skipped or repeated without parsing the text again.
  */
 #include "coordinator/messages/mustache.h"
 
@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define STEPS_MAX      200000 /* pieces that are carried out: sections in sections could take for ever */
+#define STEPS_MAX      200000 /* pieces rendered; nested sections could take exponential time */
 #define NAME_MAX_BYTES 64
 
 enum piece_kind { PIECE_TEXT, PIECE_VALUE, PIECE_SECTION, PIECE_INVERTED, PIECE_END };
@@ -21,7 +21,7 @@ enum piece_kind { PIECE_TEXT, PIECE_VALUE, PIECE_SECTION, PIECE_INVERTED, PIECE_
 struct piece {
 	enum piece_kind kind;
 	char *text; /* the text itself, or the name; owned */
-	size_t end; /* of a section: the number of its PIECE_END */
+	size_t end; /* of a section: the index of its PIECE_END */
 	int line, column;
 };
 
@@ -40,19 +40,19 @@ void mustache_free(struct mustache *t)
 	free(t);
 }
 
-/* ---- reading */
+/* ---- parsing */
 
 struct reader {
 	const char *text, *at; /* the whole template, and what is left of it */
 	struct mustache *out;
-	size_t open[MUSTACHE_DEPTH_MAX]; /* the numbers of the sections that are open */
+	size_t open[MUSTACHE_DEPTH_MAX]; /* the indices of the open sections */
 	int depth;
-	const char *counted; /* the place with the line and column below */
+	const char *counted; /* the position that `line` and `column` refer to */
 	int line, column;
 	struct mustache_fault *fault;
 };
 
-/* Goes on counting up to AT, which is never before the last one. */
+/* Advances the line and column to AT, which is never before the previous position. */
 static void locate(struct reader *r, const char *at)
 {
 	uint32_t c;
@@ -67,7 +67,7 @@ static void locate(struct reader *r, const char *at)
 }
 
 /* Reports BEFORE, NAME and AFTER as one sentence. */
-static bool refuse(
+static bool syntax_error(
 	struct reader *r, const char *at, const char *before, const char *name, const char *after)
 {
 	locate(r, at);
@@ -78,7 +78,7 @@ static bool refuse(
 	return false;
 }
 
-/* Takes TEXT. */
+/* Takes ownership of TEXT. */
 static void add_piece(struct reader *r, enum piece_kind kind, char *text, const char *at)
 {
 	struct mustache *t = r->out;
@@ -93,9 +93,9 @@ static bool is_blank(char c)
 	return c == ' ' || c == '\t';
 }
 
-/* Whether the tag from FROM to BEHIND has a line for itself. That line disappears: *BEGIN is where its blanks begin, and *NEXT
- * where the next line does. */
-static bool has_line(const struct reader *r, const char *from, const char *behind,
+/* Whether the tag from FROM to BEHIND is alone on its line. Such a line is omitted from the
+ * output: *BEGIN is set to its start, and *NEXT to the start of the next line. */
+static bool is_standalone_tag(const struct reader *r, const char *from, const char *behind,
 	const char **begin, const char **next)
 {
 	while (from > r->text && is_blank(from[-1]))
@@ -137,7 +137,7 @@ static char *trimmed(const char *from, const char *to)
 static bool begin_section(struct reader *r, enum piece_kind kind, char *name, const char *at)
 {
 	if (r->depth == MUSTACHE_DEPTH_MAX) {
-		(void)refuse(r, at, "'", name, "' is nested too deeply; accepted: 16 levels");
+		(void)syntax_error(r, at, "'", name, "' is nested too deeply; accepted: 16 levels");
 		free(name);
 		return false;
 	}
@@ -151,10 +151,10 @@ static bool end_section(struct reader *r, char *name, const char *at)
 	struct piece *section = r->depth ? &r->out->piece[r->open[r->depth - 1]] : NULL;
 	if (!section || strcmp(section->text, name) != 0) {
 		if (section)
-			(void)refuse(r, at, "this closes a different section than '", section->text,
-				"', which is open");
+			(void)syntax_error(r, at, "this closes a different section than '",
+				section->text, "', which is open");
 		else
-			(void)refuse(r, at, "'", name, "' closes a section that is not open");
+			(void)syntax_error(r, at, "'", name, "' closes a section that is not open");
 		free(name);
 		return false;
 	}
@@ -164,7 +164,7 @@ static bool end_section(struct reader *r, char *name, const char *at)
 	return true;
 }
 
-/* Says why a tag that Mustache has is not accepted here; NULL: it is. */
+/* The error for a Mustache tag that this subset lacks; NULL if SIGN begins no such tag. */
 static const char *unsupported(char sign)
 {
 	switch (sign) {
@@ -188,13 +188,13 @@ static bool read_tag(struct reader *r, const char *from, const char *inside, con
 	char sign = *inside;
 	const char *why = unsupported(sign);
 	if (why)
-		return refuse(r, from, why, "", "");
+		return syntax_error(r, from, why, "", "");
 	if (sign == '!')
 		return true;
 	bool signed_tag = sign == '#' || sign == '^' || sign == '/';
 	char *name = trimmed(inside + signed_tag, to);
 	if (!is_name(name)) {
-		(void)refuse(r, from, "'", name, "' is not a name");
+		(void)syntax_error(r, from, "'", name, "' is not a name");
 		free(name);
 		return false;
 	}
@@ -223,10 +223,10 @@ static bool read_next(struct reader *r)
 	}
 	to = strstr(from + 2, "}}");
 	if (!to)
-		return refuse(r, from, "'{{' has no closing '}}'", "", "");
+		return syntax_error(r, from, "'{{' has no closing '}}'", "", "");
 	next = to + 2;
 	begin = from;
-	if (strchr("#^/!", from[2]) && !has_line(r, from, to + 2, &begin, &next))
+	if (strchr("#^/!", from[2]) && !is_standalone_tag(r, from, to + 2, &begin, &next))
 		begin = from;
 	add_text(r, begin);
 	if (!read_tag(r, from, from + 2, to))
@@ -242,7 +242,7 @@ struct mustache *mustache_new(const char *text, struct mustache_fault *fault)
 	bool good = true;
 	r.out = mem_alloc(sizeof(*r.out));
 	if (strlen(text) > MUSTACHE_MAX_BYTES)
-		good = refuse(&r, text, "the template is too long; accepted: 64 KiB", "", "");
+		good = syntax_error(&r, text, "the template is too long; accepted: 64 KiB", "", "");
 	while (good && *r.at)
 		good = read_next(&r);
 	if (good && r.depth > 0) {
@@ -281,9 +281,9 @@ bool mustache_each_name(
 	return true;
 }
 
-/* ---- carrying out */
+/* ---- rendering */
 
-/* The values that names can mean, the innermost last. */
+/* `scope` is the stack of values in which names are looked up, the innermost last. */
 struct writer {
 	const struct mustache *t;
 	const json_t *scope[MUSTACHE_DEPTH_MAX + 1];
@@ -293,7 +293,7 @@ struct writer {
 	struct buf out;
 };
 
-/* The first part of a name is looked for in all values from the innermost on, and the rest only in what was found. */
+/* The first part of a dotted name is looked up in all scopes, innermost first, and the rest only in the value found. */
 static const json_t *find(const struct writer *w, const char *name)
 {
 	const json_t *value = NULL;
@@ -337,36 +337,36 @@ static int put_value(struct writer *w, const json_t *value)
 	return w->put(&w->out, number);
 }
 
-static int carry_out(struct writer *w, size_t from, size_t to);
+static int render_pieces(struct writer *w, size_t from, size_t to);
 
-static int repeat_section(struct writer *w, size_t section, const json_t *value)
+static int render_in_scope(struct writer *w, size_t section, const json_t *value)
 {
 	int result = 0;
 	w->scope[w->depth++] = value;
-	result = carry_out(w, section + 1, w->t->piece[section].end);
+	result = render_pieces(w, section + 1, w->t->piece[section].end);
 	w->depth--;
 	return result;
 }
 
-static int do_section(struct writer *w, size_t section)
+static int render_section(struct writer *w, size_t section)
 {
 	const struct piece *piece = &w->t->piece[section];
 	const json_t *value = find(w, piece->text), *one;
 	size_t i;
 	if (piece->kind == PIECE_INVERTED)
-		return is_true(value) ? 0 : carry_out(w, section + 1, piece->end);
+		return is_true(value) ? 0 : render_pieces(w, section + 1, piece->end);
 	if (!is_true(value))
 		return 0;
 	if (!json_is_array(value))
-		return repeat_section(w, section, value);
+		return render_in_scope(w, section, value);
 	json_array_foreach (value, i, one)
-		if (repeat_section(w, section, one) == -1)
+		if (render_in_scope(w, section, one) == -1)
 			return -1;
 	return 0;
 }
 
-/* The depth is that of the sections, which the reader has limited. */
-static int carry_out(struct writer *w, size_t from, size_t to)
+/* Recurses as deep as the sections are nested, which the parser has limited. */
+static int render_pieces(struct writer *w, size_t from, size_t to)
 {
 	for (size_t i = from; i < to; i++) {
 		const struct piece *piece = &w->t->piece[i];
@@ -378,7 +378,7 @@ static int carry_out(struct writer *w, size_t from, size_t to)
 		else if (piece->kind == PIECE_VALUE)
 			result = put_value(w, find(w, piece->text));
 		else if (piece->kind != PIECE_END)
-			result = do_section(w, i);
+			result = render_section(w, i);
 		if (result == -1)
 			return -1;
 		if (piece->kind == PIECE_SECTION || piece->kind == PIECE_INVERTED)
@@ -391,7 +391,7 @@ char *mustache_render(const struct mustache *t, const json_t *values, mustache_p
 {
 	struct writer w = {.t = t, .scope = {values}, .depth = 1, .put = put};
 	buf_init(&w.out, MUSTACHE_MAX_BYTES);
-	if (carry_out(&w, 0, t->n) == 0)
+	if (render_pieces(&w, 0, t->n) == 0)
 		return buf_take(&w.out);
 	buf_clear(&w.out);
 	return NULL;

@@ -12,30 +12,31 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-#define MUSTACHE_MAX_BYTES 65536 /* of a template, and of what becomes of it */
-#define MUSTACHE_DEPTH_MAX 16    /* sections inside of each other */
+#define MUSTACHE_MAX_BYTES 65536 /* of a template, and of its output */
+#define MUSTACHE_DEPTH_MAX 16    /* of nested sections */
 
-/* Where a template is wrong, counted in lines and characters from 1, and why. */
+/* The position of an error in a template (line and character, from 1), and its description. */
 struct mustache_fault {
 	int line, column;
 	char why[160];
 };
 
 struct mustache;
-/* Reads TEXT. NULL: FAULT has its first mistake. */
+/* Parses TEXT. Returns NULL, with the first error in FAULT, if it is invalid. */
 struct mustache *mustache_new(const char *text, struct mustache_fault *fault);
 void mustache_free(struct mustache *t);
 
-/* Calls FN with each name in T that a value or a section has, and with the sections around it, the outermost first. FN returns
- * false for a mistake, after it has set FAULT->why. Returns false then, with the place in FAULT. */
+/* Calls FN with the name of each value and section in T, and with the enclosing sections,
+ * outermost first. FN rejects a name by setting FAULT->why and returning false. This function
+ * then returns false, with the position in FAULT. */
 typedef bool (*mustache_name_fn)(void *arg, const char *name, const char *const *around, int depth,
 	struct mustache_fault *fault);
 bool mustache_each_name(
 	const struct mustache *t, mustache_name_fn fn, void *arg, struct mustache_fault *fault);
 
-/* Adds VALUE to OUT so that it stays a text there. Returns -1 when OUT is full. */
+/* Appends VALUE to OUT, escaped for the output format. Returns -1 when OUT is full. */
 typedef int (*mustache_put_fn)(struct buf *out, const char *value);
-/* The text that T makes of VALUES, a JSON object; the caller frees it. NULL: it would have more than MUSTACHE_MAX_BYTES, or take
+/* Renders T with VALUES, a JSON object; the caller frees the result. NULL: it would have more than MUSTACHE_MAX_BYTES, or take
  * too long. */
 char *mustache_render(const struct mustache *t, const json_t *values, mustache_put_fn put);
 

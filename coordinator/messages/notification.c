@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Makes notifications from messages. What a customer may see is decided by coordinator/explain/audience.c: the notification is made
- * from what that leaves of the alert.
+ * Builds notifications from messages. For a customer, coordinator/explain/audience.c first
+ * removes what they may not see, and the notification is built from the rest.
  */
 #include "coordinator/messages/notification_digest.h"
 #include "coordinator/messages/notification_template.h"
@@ -113,7 +113,7 @@ static void describe_bundle(struct notification *n, const json_t *data)
 	else
 		n->headline = mem_printf("%lld monitors of %s %s", count, organization,
 			n->mood == NOTIFICATION_GOOD ? "work again" : "are down");
-	n->subject = notification_say_list_subject(n);
+	n->subject = notification_format_list_subject(n);
 	notification_add_causes(n);
 	add_monitors(n, data);
 }
@@ -121,21 +121,21 @@ static void describe_bundle(struct notification *n, const json_t *data)
 /* ---- the coordinator itself */
 
 /* TEXT (may be NULL) in the language of N. An error of a server or a library stays as it is. The caller frees it. */
-static char *say_term(const struct notification *n, const char *text)
+static char *translate_term(const struct notification *n, const char *text)
 {
 	char *ja = text && is_japanese(n) ? facts_japanese_term(text) : NULL;
 	return ja ? ja : mem_strdup(text);
 }
 
-/* What a message coordinator.* is about: "the channel chat". */
-static char *part_of(const struct notification *n, const json_t *data)
+/* The component that a coordinator.* message is about: "the channel chat". */
+static char *describe_component(const struct notification *n, const json_t *data)
 {
 	const char *channel = value_text(data, "channel", NULL),
 		   *store = value_text(data, "store", NULL);
 	if (channel)
 		return mem_printf(is_japanese(n) ? "チャネル%s" : "the channel %s", channel);
 	if (store) {
-		char *part = say_term(n, store),
+		char *part = translate_term(n, store),
 		     *text = mem_printf(
 			     is_japanese(n) ? "データベース（%s）" : "its store (%s)", part);
 		free(part);
@@ -153,12 +153,12 @@ static char *part_of(const struct notification *n, const json_t *data)
 }
 
 /* The end of the headline about a failing channel; "" if no critical alert depends on it. */
-static char *say_critical_alert(const struct notification *n, const json_t *data)
+static char *format_critical_alert(const struct notification *n, const json_t *data)
 {
 	const json_t *alert = json_object_get(data, "critical_alert");
 	if (!alert)
 		return mem_strdup("");
-	if (json_object_size(alert) == 0) /* the reader may not know it */
+	if (json_object_size(alert) == 0) /* the details are hidden from this reader */
 		return mem_strdup(is_japanese(n) ? "。重大なアラートが届いていない可能性があります"
 						 : "; it may not have delivered a critical alert");
 	return mem_printf(is_japanese(n)
@@ -170,7 +170,7 @@ static char *say_critical_alert(const struct notification *n, const json_t *data
 static void describe_coordinator(struct notification *n, const json_t *data)
 {
 	bool recovered = n->event.type == EVENT_RECOVERED;
-	char *part = part_of(n, data), *alert = say_critical_alert(n, data);
+	char *part = describe_component(n, data), *alert = format_critical_alert(n, data);
 	n->mood = recovered ? NOTIFICATION_GOOD : NOTIFICATION_BAD;
 	if (is_japanese(n))
 		n->headline = mem_printf("quorate: %s%s%s", part,
@@ -181,7 +181,7 @@ static void describe_coordinator(struct notification *n, const json_t *data)
 	n->subject =
 		mem_printf(is_japanese(n) ? "%squorate: %sの問題" : "%squorate: a problem with %s",
 			recovered ? notification_recovered_tags[n->language] : "", part);
-	char *detail = say_term(n, value_text(data, "detail", NULL));
+	char *detail = translate_term(n, value_text(data, "detail", NULL));
 	notification_add_row(n, LABEL_REASON, detail);
 	free(detail);
 	free(alert);
@@ -210,7 +210,7 @@ static void describe_test(struct notification *n)
 	n->subject = mem_strdup(n->headline);
 }
 
-/* An event that has no words of its own: its type says what it is. */
+/* An event without specific wording is described by its type. */
 static void describe_other(struct notification *n, const char *type)
 {
 	n->mood = NOTIFICATION_NEUTRAL;
@@ -218,7 +218,7 @@ static void describe_other(struct notification *n, const char *type)
 	n->subject = mem_strdup(n->headline);
 }
 
-/* ---- all of them */
+/* ---- any message */
 
 static void describe(struct notification *n)
 {
@@ -243,8 +243,8 @@ static void describe(struct notification *n)
 	notification_clean(n->subject, false);
 }
 
-/* What a customer may see of DATA, that of EVENT, as a new reference; NULL: nothing. A bundle has the names of the customer's own
- * monitors. */
+/* The part of DATA, the payload of EVENT, that a customer may see, as a new reference; NULL:
+ * nothing. A bundle has the names of the customer's own monitors. */
 static json_t *shown_to_customer(const struct alert_event *event, const json_t *data)
 {
 	if (event->topic == TOPIC_ALERT)
@@ -277,7 +277,7 @@ static bool read_message(struct notification *n, json_t *message, bool customer)
 	enum severity before = notification_severity_before(&n->event.alert);
 	alert_event_clear(&n->event);
 	alert_event_decode(n->message, &n->event);
-	/* Of what the alert has been, a customer sees only the severity. */
+	/* Of the alert's earlier states, a customer sees only the severity. */
 	json_block_take(&n->event.alert.superseded,
 		json_pack("[{s:s}]", "severity", severity_names[before]));
 	return true;
@@ -309,7 +309,7 @@ bool notification_is_for(const struct alert_event *message, const struct notific
 		       alert_traits(message->alert.kind)->subject != SUBJECT_PROBE);
 }
 
-static struct notification *make(
+static struct notification *build_notification(
 	json_t *message, const struct notification_style *style, bool is_short)
 {
 	bool customer = style->audience == NOTIFICATION_FOR_CUSTOMERS;
@@ -343,12 +343,12 @@ static struct notification *make(
 
 struct notification *notification_of(json_t *message, const struct notification_style *style)
 {
-	return make(message, style, false);
+	return build_notification(message, style, false);
 }
 
 struct notification *notification_short_of(json_t *message, const struct notification_style *style)
 {
-	return make(message, style, true);
+	return build_notification(message, style, true);
 }
 
 struct notification *notification_new(const char *body, const struct notification_style *style)
@@ -397,8 +397,8 @@ char *notification_title(const struct notification *n)
 		return mem_strdup(n->headline);
 	if (n->event.topic != TOPIC_ALERT || !notification_is_closed(n) || alert->closed_because)
 		return mem_strdup(n->subject);
-	char *subject = notification_say_subject(n, true),
-	     *over = notification_say_over(n, subject, NULL);
+	char *subject = notification_format_subject(n, true),
+	     *over = notification_format_ended(n, subject, NULL);
 	char *title = mem_printf(is_japanese(n) ? "%s%s（%s）" : "%s%s (%s)",
 		alert->still_failing ? "" : notification_recovered_tags[n->language], over,
 		notification_or_unknown(alert->case_id));
@@ -407,15 +407,15 @@ char *notification_title(const struct notification *n)
 	return notification_clean(title, false);
 }
 
-/* Adds the line "LABEL: TEXT". What is longer than a message can be is left out. */
+/* Adds the line "LABEL: TEXT", unless it would exceed the size limit. */
 static void put_line(struct buf *out, const char *label, const char *text)
 {
 	if (buf_printf(out, "%s%s%s\n", label ? label : "", label ? ": " : "", text) == -1)
 		log_warning("notify.text_too_long size_bytes=%zu", out->size_bytes);
 }
 
-/* The text that the channel's template has made, without the marks around values. */
-static char *own_text(const struct notification *n)
+/* The rendered template of the channel, without the markers around values. */
+static char *template_text(const struct notification *n)
 {
 	struct buf out;
 	buf_init(&out, 2 * NOTIFICATION_TEXT_MAX_BYTES);
@@ -431,7 +431,7 @@ char *notification_text(const struct notification *n)
 {
 	struct buf out;
 	if (n->own_text)
-		return own_text(n);
+		return template_text(n);
 	buf_init(&out, 2 * NOTIFICATION_TEXT_MAX_BYTES);
 	put_line(&out, NULL, n->headline);
 	for (size_t i = 0; i < n->n; i++)

@@ -21,7 +21,7 @@ enum notification_audience { NOTIFICATION_FOR_OPERATORS, NOTIFICATION_FOR_CUSTOM
 struct notification_style {
 	int language; /* enum notification_language */
 	int audience; /* enum notification_audience */
-	char *text; /* a template for the whole text (notification_template.h); NULL: the usual one */
+	char *text; /* a template for the whole text (notification_template.h); NULL: the default text */
 };
 extern const char *const notification_languages[], *const notification_audiences[];
 /* The rows of these two keys for the table of a channel type, whose struct has a notification_style at OFFSET. */
@@ -51,13 +51,12 @@ struct notification_row {
 };
 #define NOTIFICATION_ROWS_MAX 23
 
-/* An alert that a digest or a bundle lists. It has only the members that the list has. */
+/* An alert that a digest or a bundle lists. Only the fields that the list includes are set. */
 struct notification_item {
 	struct alert alert;
 	const char *title; /* of its organization, if the digest has several; may be NULL */
-	const char
-		*event; /* what has become of it in a digest, such as "opened"; NULL in a bundle */
-	/* If it is the first of the digest with its organization, its reason or its cause: the number of such alerts. Otherwise 0. */
+	const char *event; /* its event in a digest, such as "opened"; NULL in a bundle */
+	/* The number of alerts with this organization, reason or cause, if this item is the first of them in the digest; otherwise 0. */
 	long long of_organization, of_reason, of_cause;
 };
 
@@ -72,13 +71,13 @@ struct notification {
 	struct notification_row row[NOTIFICATION_ROWS_MAX];
 	size_t n;
 	char *case_id;            /* "K7F-2QX"; NULL: the message is about no single alert */
-	char *alert;              /* the alert's id; NULL as well */
+	char *alert;              /* the alert's id; NULL if case_id is */
 	char *url;                /* where to see more; NULL: there is no link */
 	const char *url_label;    /* static */
 	char *ack_url;            /* a link that lets anyone acknowledge the alert; NULL: none */
 	const char *ack_label;    /* static */
 	const char *repeated;     /* a note that the message may be a duplicate; NULL: it is not */
-	json_t *message;          /* as far as this audience may see it */
+	json_t *message;          /* without the fields that the audience may not see */
 	struct alert_event event; /* `message`, decoded */
 	struct notification_item *items; /* the alerts that it lists */
 	size_t n_items;
@@ -97,7 +96,7 @@ bool notification_is_for(const struct alert_event *message, const struct notific
 /* Validates the template in STYLE, which belongs to the channel at PATH, and adds errors to PROBLEMS. */
 void notification_check_style(
 	const struct notification_style *style, const char *path, struct problems *problems);
-/* The hears() of a channel type whose options are of TYPE, with a member `style`. */
+/* Defines the message filter, hears(), of a channel type whose options are a TYPE with a member `style`. */
 #define NOTIFICATION_HEARS(type)                                                                   \
 	static bool hears(const void *options, const struct alert_event *message)                  \
 	{                                                                                          \
@@ -111,12 +110,12 @@ void notification_check_style(
 	}
 
 struct registry;
-/* A copy of DATA, an alert or a digest, with the "time_zone" and the "organization_title" of its organization, as far as it has them. REGISTRY may be NULL. */
+/* A copy of DATA, an alert or a digest, with the "time_zone" and the "organization_title" of its organization, if these are set. REGISTRY may be NULL. */
 json_t *notification_with_zone(const json_t *data, struct registry *registry);
 /* Writes WALL_MS to TEXT in ZONE, or in that of this machine if ZONE is NULL, and names the zone. Returns TEXT. */
 char *notification_time(char text[TEXT_SIZE], const char *zone, int64_t wall_ms);
 
-/* Makes the notification of BODY, a message of the outbox. NULL: there is nothing in it for this audience. */
+/* Builds the notification for BODY, an outbox message. NULL: it has nothing for this audience. */
 struct notification *notification_new(const char *body, const struct notification_style *style);
 /* Like notification_new(), for a parsed MESSAGE. The notification may keep a reference to it. */
 struct notification *notification_of(json_t *message, const struct notification_style *style);

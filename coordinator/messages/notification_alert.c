@@ -53,7 +53,7 @@ bool notification_names_start(const struct alert *alert)
 	return alert->kind != ALERT_FORECAST;
 }
 
-/* Only the text of the alert about a mass silence has the number of the SILENT probes, and that of ALL. */
+/* Parses the numbers of SILENT and of ALL probes from the reason text of a mass silence alert; no field has them. */
 static bool count_silent(const struct alert *alert, long *silent, long *all)
 {
 	char *rest;
@@ -64,7 +64,7 @@ static bool count_silent(const struct alert *alert, long *silent, long *all)
 	return *silent > 1 && *all >= *silent;
 }
 
-static char *say_probes(const struct notification *n, bool leading)
+static char *format_probes(const struct notification *n, bool leading)
 {
 	const struct alert *alert = &n->event.alert;
 	const char *article = leading ? "The" : "the",
@@ -82,14 +82,14 @@ static char *say_probes(const struct notification *n, bool leading)
 }
 
 /* The organization `default` is not named. */
-char *notification_say_subject(const struct notification *n, bool leading)
+char *notification_format_subject(const struct notification *n, bool leading)
 {
 	const struct alert *alert = &n->event.alert;
 	const char *name = alert->monitor.name      ? alert->monitor.name
 			   : alert->objective.title ? alert->objective.title
 						    : alert->objective.name;
 	if (!name)
-		return say_probes(n, leading);
+		return format_probes(n, leading);
 	if (!alert->organization || strcmp(alert->organization, ORGANIZATION_DEFAULT) == 0)
 		return mem_strdup(name);
 	const char *owner = notification_owner(n, alert->organization);
@@ -97,13 +97,13 @@ char *notification_say_subject(const struct notification *n, bool leading)
 			      : mem_printf("%s of %s", name, owner);
 }
 
-/* Takes REASON, a text about the alert of N. */
+/* Takes ownership of REASON, a text about the alert of N, and rewords its "seats" for human readers. */
 static char *without_seats(const struct notification *n, char *reason)
 {
 	return n->for_program ? reason : seat_words_reword(&n->event.alert, reason);
 }
 
-char *notification_say_reason(const struct notification *n)
+char *notification_format_reason(const struct notification *n)
 {
 	long silent, all;
 	if (count_silent(&n->event.alert, &silent, &all) && silent == all)
@@ -112,15 +112,15 @@ char *notification_say_reason(const struct notification *n)
 	return without_seats(n, short_reason(&n->event.alert, n->language));
 }
 
-/* Whoever has used a link or a phone is recorded with a few English words. A name has no blank. */
-char *notification_say_person(const struct notification *n, const char *by)
+/* A person who acted by link or phone is recorded as an English phrase, which needs translating. User names contain no space. */
+char *notification_format_person(const struct notification *n, const char *by)
 {
 	char *ja = by && is_japanese(n) && strchr(by, ' ') ? facts_japanese_term(by) : NULL;
 	return ja ? ja : mem_strdup(notification_or_unknown(by));
 }
 
 /* "The certificate of shop expires in 5 days, on 3 January" */
-char *notification_say_expires(const struct notification *n, const char *subject)
+char *notification_format_expires(const struct notification *n, const char *subject)
 {
 	char *expiry = notification_expiry(n, &n->event.alert.certificate);
 	char *words = mem_printf(
@@ -130,7 +130,7 @@ char *notification_say_expires(const struct notification *n, const char *subject
 }
 
 /* "shop is failing 48 % of requests from all 3 regions: status 502" */
-char *notification_say_partial(const struct notification *n, const char *subject)
+char *notification_format_partial(const struct notification *n, const char *subject)
 {
 	static const char *const plain[NOTIFICATION_LANGUAGES] = {
 		"failing some requests", "一部が失敗"};
@@ -144,14 +144,15 @@ char *notification_say_partial(const struct notification *n, const char *subject
 }
 
 /* "shop front of acme has been down since 2026-11-21 18:30:49 UTC" */
-static char *say_lasts(const struct notification *n, const struct alert *alert, const char *subject)
+static char *format_ongoing(
+	const struct notification *n, const struct alert *alert, const char *subject)
 {
 	const char *words = notification_words_of(alert)->lasts[n->language];
 	char since[TEXT_SIZE];
 	if (notification_knows_expiry(alert))
-		return notification_say_expires(n, subject);
+		return notification_format_expires(n, subject);
 	if (outage_facts_is_partial(alert) || outage_facts_is_loss(alert))
-		return notification_say_partial(n, subject);
+		return notification_format_partial(n, subject);
 	if (!notification_names_start(alert))
 		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
 	notification_time(since, n->time_zone, notification_since_wall_ms(alert));
@@ -167,14 +168,14 @@ static bool is_closed_in_outage(const struct notification *n)
 	       cause_is_outage(alert) && !notification_is_about_job(alert);
 }
 
-char *notification_say_withdrawn(const struct notification *n, bool alone)
+char *notification_format_withdrawn(const struct notification *n, bool alone)
 {
 	static const char *const still[][NOTIFICATION_LANGUAGES] = {
 		{", although it was still reported as down", "（終了時点では停止中の判定でした）"},
 		{", although it was still reported as failing",
 			"（終了時点ではエラー発生中の判定でした）"}};
 	const struct alert *alert = &n->event.alert;
-	char *subject = notification_say_subject(n, false);
+	char *subject = notification_format_subject(n, false);
 	char *text =
 		alone ? mem_printf(is_japanese(n) ? "%sのアラート「%s」は終了しました。理由: %s"
 						  : "The alert about %s (%s) is closed. Reason: %s",
@@ -189,7 +190,8 @@ char *notification_say_withdrawn(const struct notification *n, bool alone)
 	return text;
 }
 
-char *notification_say_over(const struct notification *n, const char *subject, const char *lasted)
+char *notification_format_ended(
+	const struct notification *n, const char *subject, const char *lasted)
 {
 	const struct alert *alert = &n->event.alert;
 	const char *words = notification_words_over(alert, n->language);
@@ -203,14 +205,15 @@ char *notification_say_over(const struct notification *n, const char *subject, c
 						 : "The alert about %s (%s) is closed",
 			subject, notification_words_of(alert)->noun[n->language]);
 	if (alert->closed_because)
-		return notification_say_withdrawn(n, false);
+		return notification_format_withdrawn(n, false);
 	if (!lasted || alert->still_failing)
 		return mem_printf(is_japanese(n) ? "%s%s" : "%s %s", subject, words);
 	return mem_printf(
 		is_japanese(n) ? "%s%s（%s後）" : "%s %s, after %s", subject, words, lasted);
 }
 
-char *notification_say_brief(const struct notification *n, const char *subject, const char *period)
+char *notification_format_brief(
+	const struct notification *n, const char *subject, const char *period)
 {
 	const struct kind_words *words = notification_words_of(&n->event.alert);
 	const char *because = notification_closed_because(&n->event.alert, n->language);
@@ -233,17 +236,17 @@ char *notification_say_brief(const struct notification *n, const char *subject, 
 	return text;
 }
 
-static char *say_closed(
+static char *format_closed_headline(
 	const struct notification *n, const struct alert *alert, const char *subject)
 {
 	char from[TEXT_SIZE], to[TEXT_SIZE], text[TEXT_SIZE];
 	const char *lasted = notification_lasted(text, alert, n->language);
 	if (!notification_is_brief(n))
-		return notification_say_over(n, subject, lasted);
+		return notification_format_ended(n, subject, lasted);
 	char *period = mem_printf(is_japanese(n) ? "%sから%sまで、%s" : "from %s to %s (%s)",
 		notification_time(from, n->time_zone, notification_began_wall_ms(alert)),
 		notification_time(to, n->time_zone, notification_ended_wall_ms(alert)), lasted);
-	char *words = notification_say_brief(n, subject, period);
+	char *words = notification_format_brief(n, subject, period);
 	free(period);
 	return words;
 }
@@ -257,8 +260,8 @@ enum severity notification_severity_before(const struct alert *alert)
 	return before;
 }
 
-/* The severity of a down alert follows from its state, which the rest of the headline says. */
-static const char *say_change(const struct notification *n, const struct alert *alert)
+/* A down alert's severity is not named: it follows from the state, which the rest of the headline gives. */
+static const char *change_prefix(const struct notification *n, const struct alert *alert)
 {
 	bool graded = alert->kind != ALERT_DOWN && !notification_is_closed(n) &&
 		      notification_severity_before(alert) != alert->severity;
@@ -272,11 +275,11 @@ static const char *say_change(const struct notification *n, const struct alert *
 	return is_japanese(n) ? "変更: " : "Changed: ";
 }
 
-/* What has happened to the alert: goes before the sentence about its subject. */
-static char *say_event_type(const struct notification *n)
+/* The headline's prefix for the type of event, such as "Reminder: ". */
+static char *format_event_prefix(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
-	/* A change that only wakes its recipient, as the loud message after a quiet one does. */
+	/* Nothing has changed: the message only wakes a recipient who was notified quietly before. */
 	bool repeats = n->event.type == EVENT_CHANGED && n->event.wakes && !n->event.lapsed &&
 		       alert->changed_wall_ms == UNSET;
 	if (repeats)
@@ -286,20 +289,20 @@ static char *say_event_type(const struct notification *n)
 	if (n->comment_only)
 		return mem_strdup(is_japanese(n) ? "コメント: " : "Comment: ");
 	if (n->event.type == EVENT_CHANGED)
-		return mem_strdup(say_change(n, alert));
+		return mem_strdup(change_prefix(n, alert));
 	if (n->event.type == EVENT_ACTION)
 		return mem_strdup(is_japanese(n) ? "操作の依頼: " : "Action requested: ");
 	if (n->event.type != EVENT_ACKNOWLEDGED)
 		return mem_strdup("");
 	if (!alert->acknowledged.by)
 		return mem_strdup(is_japanese(n) ? "対応中: " : "Acknowledged: ");
-	char *by = notification_say_person(n, alert->acknowledged.by),
+	char *by = notification_format_person(n, alert->acknowledged.by),
 	     *text = mem_printf(is_japanese(n) ? "対応中（%s）: " : "Acknowledged by %s: ", by);
 	free(by);
 	return text;
 }
 
-char *notification_say_event(const struct notification *n)
+char *notification_format_event(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
 	char until[TEXT_SIZE];
@@ -311,8 +314,8 @@ char *notification_say_event(const struct notification *n)
 						 : "Muted by the customer until %s: ",
 			notification_time(until, n->time_zone, alert->muted_until_wall_ms));
 	if (!alert->seen_by_customer || alert->state != ALERT_OPEN || notification_is_closed(n))
-		return say_event_type(n);
-	char *text = n->event.type == EVENT_ACKNOWLEDGED ? mem_strdup("") : say_event_type(n);
+		return format_event_prefix(n);
+	char *text = n->event.type == EVENT_ACKNOWLEDGED ? mem_strdup("") : format_event_prefix(n);
 	mem_append(&text, "%s", is_japanese(n) ? "顧客は把握済み: " : "Seen by the customer: ");
 	return text;
 }
@@ -394,8 +397,8 @@ static bool has_fate(const json_t *vote, const char *fate)
 	return strcmp(value_text(vote, "fate", ""), fate) == 0;
 }
 
-/* Whether VOTE counted and speaks for an alert of this KIND. */
-static bool speaks_for(const json_t *vote, const char *kind)
+/* Whether VOTE was counted and supports an alert of this KIND. */
+static bool supports_alert(const json_t *vote, const char *kind)
 {
 	return has_fate(vote, "counted") &&
 	       (strcmp(value_text(vote, "verdict", ""), verdict_names[VERDICT_DOWN]) == 0 ||
@@ -454,7 +457,7 @@ static void sort_by_region(json_t *votes)
 	}
 }
 
-/* The member `regions` is newer than the votes, but only an outage has it. */
+/* Prefers the alert's field `regions`, which is more recent than its votes. Only outages have it. */
 char *notification_list_regions(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
@@ -464,20 +467,20 @@ char *notification_list_regions(const struct notification *n)
 		return regions;
 	json_t *votes = json_block_load(&alert->votes), *seen = json_object();
 	sort_by_region(votes);
-	regions = list_regions(votes, seen, speaks_for,
+	regions = list_regions(votes, seen, supports_alert,
 		alert->kind < ALERT_KIND_COUNT ? alert_kind_names[alert->kind] : "");
 	json_decref(seen);
 	json_decref(votes);
 	return regions;
 }
 
-char *notification_say_regions(const struct notification *n)
+char *notification_format_regions(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
 	if (!alert_traits(alert->kind)->outage)
 		return NULL;
 	json_t *votes = json_block_load(&alert->votes), *seen = json_object();
-	char *failing = list_regions(votes, seen, speaks_for, alert_kind_names[alert->kind]),
+	char *failing = list_regions(votes, seen, supports_alert, alert_kind_names[alert->kind]),
 	     *text = NULL;
 	size_t down = json_object_size(seen);
 	free(list_regions(votes, seen, has_fate, "counted"));
@@ -498,7 +501,7 @@ char *notification_say_regions(const struct notification *n)
  * What follows "works again" if the quorum has confirmed the recovery without some regions. It belongs to the headline, since an SMS
  * or a call has nothing else. A check that runs into its timeout has no result yet at the confirmation. The caller frees the text.
  */
-char *notification_say_exceptions(const struct notification *n)
+char *notification_format_exceptions(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
 	if (!notification_is_closed(n) || alert->closed_because ||
@@ -506,7 +509,7 @@ char *notification_say_exceptions(const struct notification *n)
 		return mem_strdup("");
 	json_t *recovery = json_block_load(&alert->recovery), *seen = json_object();
 	const json_t *votes = json_object_get(recovery, "votes");
-	char *down = list_regions(votes, seen, speaks_for, alert_kind_names[alert->kind]);
+	char *down = list_regions(votes, seen, supports_alert, alert_kind_names[alert->kind]);
 	free(list_regions(votes, seen, has_fate, "counted")); /* these have reported */
 	char *absent = list_regions(votes, seen, has_fate, "absent");
 	char *text = is_japanese(n) ? mem_printf("%s%s%s%s%s%s", *down ? "。" : "", down,
@@ -631,12 +634,12 @@ static const char *subject_tag(const struct notification *n, const struct alert 
 }
 
 /* "[Recovered] shop: down, status 503 (K7F-2QX)" */
-static char *say_mail_subject(const struct notification *n, const struct alert *alert)
+static char *format_mail_subject(const struct notification *n, const struct alert *alert)
 {
 	bool ja = is_japanese(n), fleet = notification_is_about_fleet(alert);
 	char *subject =
 		fleet ? mem_strdup(ja ? notification_name_of(alert, n->language) : "Several probes")
-		      : notification_say_subject(n, true);
+		      : notification_format_subject(n, true);
 	char *noun = notification_knows_expiry(alert)
 			     ? notification_expiry_noun(n, &alert->certificate)
 			     : mem_strdup(notification_words_of(alert)->noun[n->language]);
@@ -656,11 +659,14 @@ static char *say_mail_subject(const struct notification *n, const struct alert *
 void notification_describe_alert(struct notification *n, const struct alert *alert)
 {
 	bool closed = notification_is_closed(n);
-	char *subject = notification_say_subject(n, true), *event = notification_say_event(n);
-	char *words = closed ? say_closed(n, alert, subject) : say_lasts(n, alert, subject);
-	char *exceptions = notification_say_exceptions(n);
-	bool is_taken = n->event.type == EVENT_ACKNOWLEDGED && !alert->seen_by_customer;
-	n->mood = closed ? NOTIFICATION_GOOD : is_taken ? NOTIFICATION_NEUTRAL : NOTIFICATION_BAD;
+	char *subject = notification_format_subject(n, true), *event = notification_format_event(n);
+	char *words = closed ? format_closed_headline(n, alert, subject)
+			     : format_ongoing(n, alert, subject);
+	char *exceptions = notification_format_exceptions(n);
+	bool is_acknowledged = n->event.type == EVENT_ACKNOWLEDGED && !alert->seen_by_customer;
+	n->mood = closed            ? NOTIFICATION_GOOD
+		  : is_acknowledged ? NOTIFICATION_NEUTRAL
+				    : NOTIFICATION_BAD;
 	n->headline = mem_printf("%s%s%s", event, words, exceptions);
 	if (outage_facts_is_down_again(alert))
 		mem_append(&n->headline, "%s",
@@ -668,7 +674,7 @@ void notification_describe_alert(struct notification *n, const struct alert *ale
 				       : "; before that, it was flapping between up and down");
 	if (outage_facts_is_unchecked(alert))
 		mem_append(&n->headline, "%s", notification_unchecked[n->language]);
-	n->subject = say_mail_subject(n, alert);
+	n->subject = format_mail_subject(n, alert);
 	n->case_id = mem_strdup(alert->case_id);
 	n->alert = mem_strdup(value_text(n->message, "data.id", NULL));
 	add_rows(n, alert);

@@ -19,7 +19,7 @@ bool notification_knows_expiry(const struct alert *alert)
 	return alert->certificate.fingerprint && alert->certificate.expires_wall_ms != UNSET;
 }
 
-static char *say_when(const struct notification *n, int64_t expires_wall_ms)
+static char *format_expiry_time(const struct notification *n, int64_t expires_wall_ms)
 {
 	char date[TIME_WORDS_SIZE], left[TIME_WORDS_SIZE];
 
@@ -35,7 +35,7 @@ static char *say_when(const struct notification *n, int64_t expires_wall_ms)
 
 char *notification_expiry(const struct notification *n, const struct alert_certificate *c)
 {
-	char *when = say_when(n, c->expires_wall_ms);
+	char *when = format_expiry_time(n, c->expires_wall_ms);
 
 	if (!c->region)
 		return when;

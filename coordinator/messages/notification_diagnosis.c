@@ -20,7 +20,7 @@ static bool is_japanese(const struct notification *n)
 	return n->language == NOTIFICATION_JAPANESE;
 }
 
-/* Takes TEXT, which may be NULL. */
+/* Takes ownership of TEXT, which may be NULL. */
 static void add_optional_row(struct notification *n, enum notification_label label, char *text)
 {
 	if (!n->is_short && text && *text) {
@@ -99,7 +99,7 @@ static bool has_traced_region_recovered(const struct alert *alert, const json_t 
 }
 
 /* The traces are from the start of the outage, and do not describe another error, or other regions. */
-static char *where_it_stops(const struct notification *n)
+static char *describe_path_end(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
 
@@ -123,7 +123,7 @@ void notification_add_findings(struct notification *n)
 
 	add_optional_row(n, LABEL_ERROR, regional_error(n));
 	add_optional_row(n, LABEL_CHANGES, list_changes(n, changes));
-	add_optional_row(n, LABEL_PATH, where_it_stops(n));
+	add_optional_row(n, LABEL_PATH, describe_path_end(n));
 	json_decref(changes);
 }
 

@@ -35,7 +35,7 @@ struct group {
 static struct group group_in(const json_t *data, const char *name)
 {
 	const json_t *group = json_object_get(json_object_get(data, "groups"), name);
-	/* Those that have become critical count as changed, too, but are named apart. */
+	/* Alerts that became critical are also counted in "changed", but are listed separately. */
 	const struct group worse =
 		strcmp(name, "changed") == 0 ? group_in(data, "worse") : (struct group){0};
 	return (struct group){value_int(group, "alerts", 0) - worse.alerts,
@@ -65,7 +65,7 @@ static const char *server_of(const struct notification *n)
 }
 
 /* OF names the organization whose alerts they are: " of acme", in Japanese "acmeの", or "". */
-static void say_opened(
+static void put_opened(
 	const struct notification *n, struct buf *out, struct group g, const char *of)
 {
 	const char *many = g.alerts == 1 ? "" : "s";
@@ -108,7 +108,7 @@ const char *notification_relapse_note(const struct notification *n, const struct
 	return is_japanese(n) ? "の以前のアラート" : "'s earlier alert";
 }
 
-static void say_closed(
+static void put_closed(
 	const struct notification *n, struct buf *out, struct group g, const char *of)
 {
 	const char *many = g.alerts == 1 ? "" : "s";
@@ -178,7 +178,7 @@ static bool lists_acknowledgements(const struct notification *n, struct strings 
 
 static void put_people(const struct notification *n, struct buf *out, const struct strings *people)
 {
-	char *first = notification_say_person(n, people->item[0]);
+	char *first = notification_format_person(n, people->item[0]);
 
 	if (is_japanese(n))
 		put(out, "（%s%s）", first, people->n > 1 ? "など" : "");
@@ -187,7 +187,7 @@ static void put_people(const struct notification *n, struct buf *out, const stru
 	free(first);
 }
 
-/* "Updated" is no reason to get up, so a message that wakes only for known alerts says what they are. */
+/* "Updated" does not justify a wake-up, so a message that wakes only for known alerts calls them critical or still open. */
 static const char *wording_of(const struct notification *n, const char *group)
 {
 	if (strcmp(group, "changed") != 0 ||
@@ -228,7 +228,7 @@ void notification_put_group(const struct notification *n, struct buf *out, const
 		strcmp(words[i].group, acknowledged ? "acknowledged" : wording_of(n, group)) != 0)
 		i++;
 	if (i == ARRAY_LEN(words)) {
-		(strcmp(group, "opened") == 0 ? say_opened : say_closed)(
+		(strcmp(group, "opened") == 0 ? put_opened : put_closed)(
 			n, out, group_in(n->event.data, group), of);
 	} else if (is_japanese(n)) {
 		put(out, "%s%lld%s", of, count, words[i].ja);
@@ -272,7 +272,8 @@ void notification_put_notices(
 }
 
 /* Names the certificate that is most urgent, and counts the others. */
-static void say_certificates(const struct notification *n, struct buf *out, const json_t *data)
+static void put_urgent_certificate(
+	const struct notification *n, struct buf *out, const json_t *data)
 {
 	const json_t *list = json_object_get(data, "certificates");
 	struct alert first;
@@ -290,13 +291,13 @@ static void say_certificates(const struct notification *n, struct buf *out, cons
 	alert_clear(&first);
 }
 
-static char *say_headline(const struct notification *n)
+static char *format_digest_headline(const struct notification *n)
 {
 	struct buf out;
 	buf_init(&out, TEXT_MAX_BYTES);
 	for (const char *const *group = notification_groups(n); *group; group++) {
 		if (!group[1])
-			say_certificates(n, &out, n->event.data);
+			put_urgent_certificate(n, &out, n->event.data);
 		if (notification_group_size(n, *group) == 0)
 			continue;
 		next_part(&out, is_japanese(n) ? "、" : "; ");
@@ -309,7 +310,7 @@ static char *say_headline(const struct notification *n)
 
 struct trait_words {
 	const char *what, *before[NOTIFICATION_LANGUAGES], *after[NOTIFICATION_LANGUAGES];
-	bool internal; /* customers are not told, because the address may be an internal one */
+	bool internal; /* hidden from customers, because the address may be internal */
 };
 
 // clang-format off
@@ -331,7 +332,7 @@ static const struct trait_words *find_words(const char *what)
 	return NULL;
 }
 
-/* Ends the words about ONE, an item of `in_common`. */
+/* Appends how many alerts share ONE, an item of `in_common`: " (3 of 5)". */
 static void put_share(const struct notification *n, struct buf *out, const json_t *one)
 {
 	put(out, is_japanese(n) ? "（%lld件／%lld件）" : " (%lld of %lld)",
@@ -352,7 +353,7 @@ static void put_reason(const struct notification *n, struct buf *out, const json
 	}
 }
 
-/* Names the most telling trait only, from which the others usually follow. */
+/* Names the most significant trait only, from which the others usually follow. */
 static void put_trait(
 	const struct notification *n, struct buf *out, const json_t *common, bool customer)
 {
@@ -384,7 +385,7 @@ static void add_common(struct notification *n, const json_t *data, bool customer
 
 /* ---- lists */
 
-static const char *say_handling(const struct notification *n, const struct alert *alert)
+static const char *handling_suffix(const struct notification *n, const struct alert *alert)
 {
 	if (alert->still_failing && alert->state == ALERT_CLOSED)
 		return is_japanese(n) ? "、一部のリクエストは引き続き失敗"
@@ -403,13 +404,13 @@ static void put_alert(const struct notification *n, struct buf *out, const struc
 {
 	const char *name = notification_name_of(alert, n->language),
 		   *case_id = notification_or_unknown(alert->case_id);
-	const char *taken = say_handling(n, alert);
+	const char *handling = handling_suffix(n, alert);
 	next_part(out, is_japanese(n) ? "、" : ", ");
 	put_owner(n, out, alert);
 	put(out, "%s%s", name, notification_relapse_note(n, alert));
 	if (alert->kind != ALERT_DOWN)
 		put(out, ": %s", notification_words_of(alert)->noun[n->language]);
-	put(out, is_japanese(n) ? "（%s%s）" : " (%s%s)", case_id, taken);
+	put(out, is_japanese(n) ? "（%s%s）" : " (%s%s)", case_id, handling);
 }
 
 /* Which alerts of a digest are in a row. */
@@ -508,8 +509,8 @@ void notification_describe_digest(struct notification *n)
 	n->mood = bad                   ? NOTIFICATION_BAD
 		  : closed || withdrawn ? NOTIFICATION_GOOD
 					: NOTIFICATION_NEUTRAL;
-	n->headline = say_headline(n);
-	n->subject = notification_say_list_subject(n);
+	n->headline = format_digest_headline(n);
+	n->subject = notification_format_list_subject(n);
 	n->url_label = notification_labels[LABEL_LIST][n->language];
 	notification_add_causes(n);
 	add_common(n, data, n->for_customer);

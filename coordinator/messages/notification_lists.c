@@ -19,9 +19,10 @@
 #define NAME_SHOWN_MAX_BYTES 48  /* so that one name leaves room for others */
 #define SUBJECT_MAX_COLUMNS  120 /* lists of mail and notifications on a phone show about so much */
 #define SPOKEN_MAX_COLUMNS   240 /* the menu follows the names, and must not come late */
-#define SPOKEN_ORGANIZATIONS 3   /* a key acknowledges their alerts, so the call must name them */
-#define ROW_NAMES_MAX        10
-#define ALIKE_NAMED_MAX      3 /* except in an SMS; more would delay the next reason */
+#define SPOKEN_ORGANIZATIONS                                                                       \
+	3 /* a key press acknowledges their alerts, so the call must name them */
+#define ROW_NAMES_MAX   10
+#define ALIKE_NAMED_MAX 3 /* except in an SMS; more would delay the next reason */
 
 /* A digest has a limit far below that of the buffer. */
 #define put(out, ...) ensure(buf_printf((out), __VA_ARGS__) == 0)
@@ -32,12 +33,12 @@ struct entry {
 	const struct notification_item *item;
 	const char *group; /* NULL in a bundle */
 	enum rank rank;
-	size_t turn;   /* it is named if there is room for more than so many names */
+	size_t turn;   /* its position in the naming order; SIZE_MAX: it is never named */
 	char *reason;  /* "slow", "status 503" or "" */
 	size_t leader; /* the first entry with the same group, organization and reason */
 	long long
 		alike; /* of a leader: the number of such alerts, with those that are not listed */
-	size_t turns;  /* of a leader: how many of them have a turn */
+	size_t turns;  /* of a leader: how many of those entries have been ordered */
 };
 
 struct naming {
@@ -49,7 +50,7 @@ struct naming {
 
 /* ---- the order */
 
-static void put_cut(struct buf *out, const char *name)
+static void put_truncated(struct buf *out, const char *name)
 {
 	bool cut = strlen(name) > NAME_SHOWN_MAX_BYTES;
 	put(out, "%.*s%s", (int)(cut ? utf8_whole(name, NAME_SHOWN_MAX_BYTES) : strlen(name)), name,
@@ -60,13 +61,13 @@ void notification_put_expiry(
 	const struct notification *n, struct buf *out, const struct alert_certificate *c)
 {
 	char *expiry = notification_expiry(n, c);
-	put_cut(out, notification_or_unknown(c->name));
+	put_truncated(out, notification_or_unknown(c->name));
 	put(out, "%s", expiry);
 	free(expiry);
 }
 
-/* NULL: the kind says all. FIGURES: the text is for this alert alone. */
-static char *say_cause(const struct naming *g, const struct alert *alert, bool figures)
+/* The short reason of ALERT; NULL if it adds nothing to the kind. FIGURES: include this alert's measurements. */
+static char *format_cause(const struct naming *g, const struct alert *alert, bool figures)
 {
 	char *reason = (figures ? short_reason : short_reason_shared)(alert, g->n->language);
 
@@ -78,7 +79,8 @@ static char *say_cause(const struct naming *g, const struct alert *alert, bool f
 }
 
 /* The kind, unless the sentence of its group has it, and the reason. */
-static char *say_reason(const struct naming *g, const struct notification_item *item, bool figures)
+static char *format_item_reason(
+	const struct naming *g, const struct notification_item *item, bool figures)
 {
 	const struct notification *n = g->n;
 	const struct alert *alert = &item->alert;
@@ -95,7 +97,7 @@ static char *say_reason(const struct naming *g, const struct notification_item *
 		notification_put_expiry(n, &out, &alert->certificate);
 		return buf_take(&out);
 	}
-	char *reason = say_cause(g, alert, figures);
+	char *reason = format_cause(g, alert, figures);
 	put(&out, "%s%s%s", plain ? "" : notification_words_of(alert)->noun[n->language],
 		plain || !reason ? "" : ": ", reason ? reason : "");
 	if (outage_facts_is_unchecked(alert))
@@ -109,7 +111,7 @@ static char *say_reason(const struct naming *g, const struct notification_item *
 			out.size_bytes == 0 ? ""
 			: g->ja             ? "、"
 					    : ", ");
-		put_cut(&out, alert->holds_back.item[0]);
+		put_truncated(&out, alert->holds_back.item[0]);
 		put(&out, "%s", alert->holds_back.n == 1 ? "" : g->ja ? "など" : " and others");
 	}
 	free(reason);
@@ -134,7 +136,7 @@ static void add_entry(struct naming *g, size_t i)
 			: item->of_reason               ? RANK_REASON
 			: item->of_cause                ? RANK_CAUSE
 							: RANK_FURTHER,
-		.reason = say_reason(g, item, item->of_reason == 1)};
+		.reason = format_item_reason(g, item, item->of_reason == 1)};
 	while (!is_alike(&g->entry[e->leader], e))
 		e->leader++;
 	if (e->leader == i && e->rank > RANK_REASON)
@@ -142,7 +144,7 @@ static void add_entry(struct naming *g, size_t i)
 	g->entry[e->leader].alike += item->of_reason;
 }
 
-/* At most ALIKE_MAX alerts with the same reason get a turn. */
+/* At most ALIKE_MAX alerts with the same reason are named. */
 static void naming_init(struct naming *g, const struct notification *n, size_t alike_max)
 {
 	size_t turn = 0;
@@ -179,7 +181,7 @@ static void put_title(const struct naming *g, struct buf *out, const char *organ
 	if (title == organization)
 		put(out, "%s", organization);
 	else
-		put_cut(out, title);
+		put_truncated(out, title);
 }
 
 static void put_more(const struct naming *g, struct buf *out, long long more)
@@ -204,7 +206,7 @@ static long long put_alike(const struct naming *g, struct buf *out, size_t leade
 		if (g->entry[i].leader != leader || g->entry[i].turn >= names)
 			continue;
 		put(out, "%s", named++ == 0 ? "" : g->ja ? "、" : ", ");
-		put_cut(out, notification_name_of(&g->entry[i].item->alert, g->n->language));
+		put_truncated(out, notification_name_of(&g->entry[i].item->alert, g->n->language));
 		put(out, "%s", notification_relapse_note(g->n, &g->entry[i].item->alert));
 	}
 	put_more(g, out, first->alike - named);
@@ -267,7 +269,7 @@ static void put_shared_reason(
 	for (const struct entry *e = g->entry; is_shared && e < g->entry + g->n->n_items; e++) {
 		if (!text_same(e->group, group))
 			continue;
-		char *reason = say_cause(g, &e->item->alert, false);
+		char *reason = format_cause(g, &e->item->alert, false);
 		is_shared = reason && e->item->alert.state != ALERT_CLOSED &&
 			    (!shared || text_same(shared, reason));
 		count -= e->item->of_reason;
@@ -316,14 +318,14 @@ static long long put_sentences(
 	return left;
 }
 
-static char *say(const struct naming *g, enum detail detail, size_t names)
+static char *format_list(const struct naming *g, enum detail detail, size_t names)
 {
 	const struct notification *n = g->n;
 	long long left = 0;
 	struct buf out;
 
 	if (notification_is_offline(n))
-		return notification_say_offline(n, names);
+		return notification_format_offline(n, names);
 	buf_init(&out, NOTIFICATION_TEXT_MAX_BYTES);
 	if (n->event.type == EVENT_DIGEST) {
 		left = put_sentences(g, &out, detail, names);
@@ -352,11 +354,11 @@ struct room {
 
 /* The text with as many names as fit, from MOST down to LEAST; NULL: none does. A further name can shorten the text, since it
  * replaces "and 1 more". */
-static char *fit(const struct naming *g, const struct room *room, enum detail detail, size_t most,
-	size_t least)
+static char *format_most_names(const struct naming *g, const struct room *room, enum detail detail,
+	size_t most, size_t least)
 {
 	for (size_t names = most + 1; names-- > least;) {
-		char *text = say(g, detail, names);
+		char *text = format_list(g, detail, names);
 		if (room->fits(room->arg, text))
 			return text;
 		free(text);
@@ -380,23 +382,24 @@ static size_t count_urgent(const struct naming *g, size_t least)
 	return least;
 }
 
-/* If an alert of each organization is too much, the organizations are named alone, and at least KEPT of them. */
-static char *say_within(
+/* The most detailed text that fits ROOM. If one alert per organization does not fit, only the organizations are named, at least KEPT of them. */
+static char *format_to_fit(
 	const struct notification *n, const struct room *room, enum detail detail, size_t kept)
 {
 	struct naming g;
 
 	naming_init(&g, n, room->alike_max);
 	size_t owners = g.up_to[RANK_ORGANIZATION], least = owners > 0 ? owners : 1;
-	char *text = fit(&g, room, detail, count_names(&g), count_urgent(&g, least));
-	if (!text) /* the other groups give way, unless they may have another organization */
-		text = fit(&g, room, owners > 1 ? detail : DETAIL_FIRST, count_names(&g), least);
+	char *text = format_most_names(&g, room, detail, count_names(&g), count_urgent(&g, least));
+	if (!text) /* omit the other groups, unless they may have another organization */
+		text = format_most_names(
+			&g, room, owners > 1 ? detail : DETAIL_FIRST, count_names(&g), least);
 	if (!text && owners > kept)
-		text = fit(&g, room, DETAIL_ORGANIZATIONS, owners, kept);
+		text = format_most_names(&g, room, DETAIL_ORGANIZATIONS, owners, kept);
 	if (!text && owners > kept)
-		text = say(&g, DETAIL_ORGANIZATIONS, kept);
+		text = format_list(&g, DETAIL_ORGANIZATIONS, kept);
 	if (!text)
-		text = say(&g, owners > 1 ? DETAIL_ALL : DETAIL_FIRST, least);
+		text = format_list(&g, owners > 1 ? DETAIL_ALL : DETAIL_FIRST, least);
 	naming_clear(&g);
 	return text;
 }
@@ -404,8 +407,8 @@ static char *say_within(
 char *notification_brief(const struct notification *n, notification_fits_fn fits, const void *arg)
 {
 	if (n->event.topic != TOPIC_MANY_ALERTS)
-		return notification_say_alone(n, false);
-	return say_within(n, &(struct room){fits, arg, SIZE_MAX}, DETAIL_ALL, 1);
+		return notification_format_single(n, false);
+	return format_to_fit(n, &(struct room){fits, arg, SIZE_MAX}, DETAIL_ALL, 1);
 }
 
 char *notification_brief_whole(
@@ -415,15 +418,15 @@ char *notification_brief_whole(
 	char *text;
 
 	if (n->event.topic != TOPIC_MANY_ALERTS) {
-		text = notification_say_alone(n, false);
+		text = notification_format_single(n, false);
 		if (fits(arg, text))
 			return text;
 		free(text);
 		return NULL;
 	}
 	naming_init(&g, n, SIZE_MAX);
-	text = fit(&g, &(struct room){fits, arg, SIZE_MAX}, DETAIL_ALL, count_names(&g),
-		g.up_to[RANK_REASON]);
+	text = format_most_names(&g, &(struct room){fits, arg, SIZE_MAX}, DETAIL_ALL,
+		count_names(&g), g.up_to[RANK_REASON]);
 	naming_clear(&g);
 	return text;
 }
@@ -447,15 +450,15 @@ char *phone_say_alert(const struct notification *n)
 
 	call.spoken = true;
 	if (n->event.topic != TOPIC_MANY_ALERTS)
-		return notification_say_alone(&call, true);
-	return say_within(&call,
+		return notification_format_single(&call, true);
+	return format_to_fit(&call,
 		&(struct room){fits_columns, &(int){SPOKEN_MAX_COLUMNS}, ALIKE_NAMED_MAX},
 		DETAIL_ALL, SPOKEN_ORGANIZATIONS);
 }
 
-char *notification_say_list_subject(const struct notification *n)
+char *notification_format_list_subject(const struct notification *n)
 {
-	return say_within(n,
+	return format_to_fit(n,
 		&(struct room){fits_columns, &(int){SUBJECT_MAX_COLUMNS}, ALIKE_NAMED_MAX},
 		DETAIL_FIRST, 1);
 }

@@ -59,7 +59,7 @@ static char *list_unchecked(const struct notification *n, size_t names)
 	return list;
 }
 
-char *notification_say_offline(const struct notification *n, size_t names)
+char *notification_format_offline(const struct notification *n, size_t names)
 {
 	char *text = mem_strdup(n->headline), *list = list_unchecked(n, names);
 

@@ -19,7 +19,7 @@ struct pieces {
 	bool spoken, ja;
 };
 
-/* Takes TEXT, and returns it with BEFORE and MORE after it, unless MORE is NULL or empty. */
+/* Takes ownership of TEXT, and returns it with BEFORE and MORE appended, unless MORE is NULL or empty. */
 static char *append(char *text, const char *before, const char *more)
 {
 	if (!more || !*more)
@@ -30,7 +30,7 @@ static char *append(char *text, const char *before, const char *more)
 }
 
 /* "shop is DOWN since 10:02 UTC (2 min)". A call gets "shop has been down for 2 minutes". */
-static char *say_lasts(const struct notification *n, const struct pieces *p)
+static char *format_short_ongoing(const struct notification *n, const struct pieces *p)
 {
 	const struct alert *alert = &n->event.alert;
 	const struct kind_words *words = notification_words_of(alert);
@@ -50,21 +50,21 @@ static char *say_lasts(const struct notification *n, const struct pieces *p)
 		notification_times_clock(since, n, began_wall_ms, true), span);
 }
 
-static char *say_open(const struct notification *n, const struct pieces *p)
+static char *format_short_open(const struct notification *n, const struct pieces *p)
 {
 	if (notification_knows_expiry(&n->event.alert))
-		return notification_say_expires(n, p->subject);
+		return notification_format_expires(n, p->subject);
 	if (outage_facts_is_partial(&n->event.alert) || outage_facts_is_loss(&n->event.alert))
-		return notification_say_partial(n, p->subject);
+		return notification_format_partial(n, p->subject);
 	bool status = strncmp(p->reason, "status ", strlen("status ")) == 0;
-	char *text = append(say_lasts(n, p),
+	char *text = append(format_short_ongoing(n, p),
 		p->ja                 ? "。"
 		: p->spoken && status ? ", with "
 				      : ": ",
 		p->reason);
 	if (outage_facts_is_unchecked(&n->event.alert))
 		return append(text, "", notification_unchecked[n->language]);
-	char *regions = p->spoken ? NULL : notification_say_regions(n);
+	char *regions = p->spoken ? NULL : notification_format_regions(n);
 
 	text = append(text, p->ja ? "。" : ", ", regions);
 	free(regions);
@@ -72,7 +72,7 @@ static char *say_open(const struct notification *n, const struct pieces *p)
 }
 
 /* "from 10:02 to 10:05 UTC (3 min)", or in a call "for 3 minutes". */
-static char *say_period(const struct notification *n, const struct pieces *p, const char *span)
+static char *format_period(const struct notification *n, const struct pieces *p, const char *span)
 {
 	char from[TIME_WORDS_SIZE], to[TIME_WORDS_SIZE];
 
@@ -85,7 +85,7 @@ static char *say_period(const struct notification *n, const struct pieces *p, co
 		span);
 }
 
-static char *say_closed(const struct notification *n, const struct pieces *p)
+static char *format_short_closed(const struct notification *n, const struct pieces *p)
 {
 	const struct alert *alert = &n->event.alert;
 	int64_t from_ms = notification_began_wall_ms(alert),
@@ -96,15 +96,15 @@ static char *say_closed(const struct notification *n, const struct pieces *p)
 	if (timed)
 		time_words_span(span, n->language, to_ms - from_ms, !p->spoken);
 	if (notification_is_brief(n)) {
-		char *period = say_period(n, p, span);
-		text = notification_say_brief(n, p->subject, period);
+		char *period = format_period(n, p, span);
+		text = notification_format_brief(n, p->subject, period);
 		free(period);
 	} else if (alert->closed_because && !text_same(alert->closed_because, CLOSED_WHILE_DOWN)) {
-		return notification_say_withdrawn(n, true);
+		return notification_format_withdrawn(n, true);
 	} else {
-		text = notification_say_over(n, p->subject, timed ? span : NULL);
+		text = notification_format_ended(n, p->subject, timed ? span : NULL);
 	}
-	char *exceptions = notification_say_exceptions(n);
+	char *exceptions = notification_format_exceptions(n);
 	text = append(text, "", exceptions);
 	free(exceptions);
 	char *renewal = notification_renewal(n);
@@ -118,15 +118,15 @@ static char *say_closed(const struct notification *n, const struct pieces *p)
 }
 
 /* "anna commented on shop (down): I am restarting it" */
-static char *say_comment(const struct notification *n)
+static char *format_comment(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
 	const struct alert_comment *last =
 		(const struct alert_comment *)alert->comments.item + alert->comments.n - 1;
 	const char *noun = notification_words_of(alert)->noun[n->language],
 		   *comment = last->text ? last->text : "";
-	char *subject = notification_say_subject(n, false),
-	     *by = notification_say_person(n, last->action.by);
+	char *subject = notification_format_subject(n, false),
+	     *by = notification_format_person(n, last->action.by);
 	char *text =
 		n->language == NOTIFICATION_JAPANESE
 			? mem_printf("%s（%s）に%sがコメント: %s", subject, noun, by, comment)
@@ -137,15 +137,16 @@ static char *say_comment(const struct notification *n)
 	return text;
 }
 
-static char *say_alert(const struct notification *n, bool spoken)
+static char *format_short_alert(const struct notification *n, bool spoken)
 {
-	char *reason = notification_say_reason(n);
-	struct pieces p = {.event = notification_say_event(n),
-		.subject = notification_say_subject(n, true),
+	char *reason = notification_format_reason(n);
+	struct pieces p = {.event = notification_format_event(n),
+		.subject = notification_format_subject(n, true),
 		.reason = reason ? reason : mem_strdup(""),
 		.spoken = spoken,
 		.ja = n->language == NOTIFICATION_JAPANESE};
-	char *words = notification_is_closed(n) ? say_closed(n, &p) : say_open(n, &p),
+	char *words = notification_is_closed(n) ? format_short_closed(n, &p)
+						: format_short_open(n, &p),
 	     *text = append(p.event, "", words);
 
 	if (!notification_is_closed(n))
@@ -157,13 +158,13 @@ static char *say_alert(const struct notification *n, bool spoken)
 	return text;
 }
 
-char *notification_say_alone(const struct notification *n, bool spoken)
+char *notification_format_single(const struct notification *n, bool spoken)
 {
 	if (n->event.topic != TOPIC_ALERT)
 		return append(
 			mem_strdup(n->headline), ": ", notification_row_text(n, LABEL_REASON));
 	return notification_clean(n->comment_only && n->event.alert.comments.n > 0
-					  ? say_comment(n)
-					  : say_alert(n, spoken),
+					  ? format_comment(n)
+					  : format_short_alert(n, spoken),
 		false);
 }

@@ -35,7 +35,7 @@ static bool is_listed(const char *name)
 	return name_index(notification_names, name, -1) != -1;
 }
 
-/* The section of a list among those AROUND a name; NULL: there is none. */
+/* The innermost list section ("rows" or "alerts") among the sections AROUND a name; NULL: none. */
 static const char *list_around(const char *const *around, int depth)
 {
 	while (depth-- > 0)
@@ -104,7 +104,7 @@ static void set_time(const struct notification *n, json_t *out, const char *name
 		set(out, name, notification_time(text, n->time_zone, wall_ms));
 }
 
-/* Sets the names that an alert has by itself and in a digest. */
+/* Sets the variables that exist both for a single alert and for an item of a digest. */
 static void set_alert(const struct notification *n, json_t *out, const struct alert *alert)
 {
 	bool closed = n->event.type == EVENT_CLOSED || n->event.type == EVENT_BUNDLE_CLOSED ||
@@ -160,7 +160,7 @@ static void set_details(const struct notification *n, json_t *out, const struct 
 		json_object_set_new(out, "label", json_block_load(&alert->labels));
 }
 
-/* Sets the names that say what has happened. */
+/* Sets the variable for the type of event. */
 static void set_event(json_t *out, const struct alert_event *event)
 {
 	static const char *const names[EVENT_UNKNOWN + 1] = {[EVENT_OPENED] = "opened",
@@ -226,7 +226,7 @@ static json_t *make_values(const struct notification *n, bool single)
 	return out;
 }
 
-/* ---- places */
+/* ---- escaping */
 
 static int put_plain(struct buf *out, const char *value)
 {
@@ -247,7 +247,7 @@ static const mustache_put_fn put_values[] = {[NOTIFICATION_PLAIN] = put_plain,
 	[NOTIFICATION_HTML] = put_html,
 	[NOTIFICATION_MARKED] = put_marked};
 
-/* ---- filling */
+/* ---- rendering */
 
 static bool names_alerts(void *arg, const char *name, const char *const *around UNUSED,
 	int depth UNUSED, struct mustache_fault *fault UNUSED)
@@ -257,8 +257,8 @@ static bool names_alerts(void *arg, const char *name, const char *const *around 
 	return true;
 }
 
-/* Whether T can describe N. A template that knows of one alert only would say nothing of a digest, and none knows of what the
- * coordinator says of itself. */
+/* Whether T applies to N. A digest needs a template that uses `alerts`, and no template applies
+ * to messages about the coordinator itself. */
 static bool can_describe(const struct mustache *t, const struct notification *n)
 {
 	struct mustache_fault fault;

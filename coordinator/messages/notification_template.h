@@ -8,24 +8,25 @@
 
 #include "coordinator/messages/notification.h"
 
-/* The names that templates may use; NULL behind the last. docs/templates.md explains them. A name "alerts.monitor" exists only inside
+/* The names that templates may use; NULL-terminated. docs/templates.md explains them. A name "alerts.monitor" exists only inside
  * of the section "alerts". Besides, there is "label.NAME" for each label of a monitor. */
 extern const char *const notification_names[];
 
-/* Problems with TEMPLATE, the value of the key NAME of the channel at PATH: the line and the column, and why. */
+/* Validates TEMPLATE, the value of the key NAME of the channel at PATH. Adds the line, column and cause of an error to PROBLEMS. */
 void notification_check_template(
 	const char *template, const char *path, const char *name, struct problems *problems);
 
 /* Where the text goes, which decides how values are escaped. */
 enum notification_place {
-	NOTIFICATION_PLAIN, /* nothing acts upon the text */
+	NOTIFICATION_PLAIN, /* no escaping */
 	NOTIFICATION_HTML,
-	NOTIFICATION_MARKED /* each value stands between NOTIFICATION_VALUE and NOTIFICATION_VALUE_END, for places with a markup of their own */
+	NOTIFICATION_MARKED /* each value is enclosed in NOTIFICATION_VALUE and NOTIFICATION_VALUE_END, so that the channel can escape it for its own markup */
 };
 #define NOTIFICATION_VALUE     '\001'
 #define NOTIFICATION_VALUE_END '\002'
-/* What TEMPLATE makes of N; the caller frees it. NULL: the usual text has to do. TEMPLATE is NULL, or the message is none that it
- * can describe, or the result would be empty or too long. */
+/* Renders TEMPLATE for N; the caller frees the result. Returns NULL if the default text must be
+ * used: TEMPLATE is NULL or does not apply to this message, or the result would be empty or too
+ * long. */
 char *notification_fill(
 	const struct notification *n, const char *template, enum notification_place place);
 

@@ -11,7 +11,7 @@ struct wall_time notification_times_local(const struct notification *n, int64_t 
 /* "3 January", with the year if it is far from the time of N. */
 char *notification_times_date(
 	char out[TIME_WORDS_SIZE], const struct notification *n, int64_t wall_ms);
-/* "10:02", with the date if it is long ago, and with the name of the ZONE if that is asked for. */
+/* "10:02", with the date if it is long ago, and with the name of the time zone if ZONE is true. */
 char *notification_times_clock(
 	char out[TIME_WORDS_SIZE], const struct notification *n, int64_t wall_ms, bool zone);
 

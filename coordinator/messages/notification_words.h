@@ -6,7 +6,7 @@
 #include "coordinator/messages/notification.h"
 #include "quorate/verdict.h"
 
-/* What is said of a monitor, or a probe, whose alert has a certain kind. The English words follow the name after a blank,
+/* The phrases that describe a monitor or a probe, for one kind of alert. The English words follow the name after a blank,
  * the Japanese ones directly. */
 struct kind_words {
 	const char *lasts[NOTIFICATION_LANGUAGES]; /* the alert is open: "has been down" */
@@ -19,9 +19,9 @@ struct kind_words {
 };
 /* The words for the kind of ALERT, or more exact ones for its reason. */
 const struct kind_words *notification_words_of(const struct alert *alert);
-/* Its `over`, unless a partial outage continues. */
+/* The phrase `over` for ALERT, or another one if a partial outage continues. */
 const char *notification_words_over(const struct alert *alert, enum notification_language language);
-/* Whether the words for an alert of KIND with the reason CODE (may be NULL) are those of that reason. */
+/* Whether the reason CODE (may be NULL) has its own phrases, which replace those of KIND. */
 bool notification_has_own_words(enum alert_kind kind, const char *code);
 /* The past tense of `lasts`: "was down". The caller frees it. */
 char *notification_past(const struct kind_words *words, enum notification_language language);
@@ -37,9 +37,9 @@ const char *notification_closed_because(
 	const struct alert *alert, enum notification_language language);
 /* When the cause of ALERT began; UNSET: it has no times. */
 int64_t notification_began_wall_ms(const struct alert *alert);
-/* The time to which its words `lasts` refer: for a flapping monitor that is down, the start of this outage. */
+/* The start time for the phrase `lasts`: for a flapping monitor that is down, that of the current outage. */
 int64_t notification_since_wall_ms(const struct alert *alert);
-/* When it ended or, if that is not known, when ALERT closed; UNSET: it is open. */
+/* When the cause ended or, if that is not known, when ALERT closed; UNSET: it is open. */
 int64_t notification_ended_wall_ms(const struct alert *alert);
 /* Writes how long ALERT has lasted to TEXT, and returns TEXT. NULL: it has not closed. */
 char *notification_lasted(
@@ -97,7 +97,7 @@ extern const char *const notification_severities[][NOTIFICATION_LANGUAGES]; /* b
 /* Ends the sentence about an alert whose recheck has timed out. */
 extern const char *const notification_unchecked[NOTIFICATION_LANGUAGES];
 extern const char *const notification_repeated[NOTIFICATION_LANGUAGES];
-/* The same of a message that is told without the database. */
+/* The note for a message that is sent while the database is unavailable. */
 extern const char *const notification_from_memory[NOTIFICATION_LANGUAGES];
 
 #endif

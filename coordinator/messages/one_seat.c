@@ -76,8 +76,8 @@ char *one_seat_cause(const struct alert *alert, enum notification_language langu
 	return mem_strdup(text);
 }
 
-/* A pager gets one of these alerts for all, so the cause is followed by their number. */
-static char *say_silence(const struct alert *alert, enum notification_language language)
+/* A pager gets one such alert for all affected monitors, so their number follows the cause. */
+static char *format_silence(const struct alert *alert, enum notification_language language)
 {
 	static const char *const forms[NOTIFICATION_LANGUAGES] = {
 		"; $2 monitors are affected", "。対象はモニター$2件"};
@@ -94,7 +94,7 @@ char *one_seat_reason(const struct alert *alert, enum notification_language lang
 	char *text = NULL;
 
 	if (one_seat_is_silent(alert))
-		return say_silence(alert, language);
+		return format_silence(alert, language);
 	/* The alert of a probe does not say whether there are others. */
 	if (!alert->reason.text || (alert->kind != ALERT_PROBE && !one_seat_decides(alert)))
 		return NULL;

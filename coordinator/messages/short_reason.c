@@ -16,8 +16,8 @@
 
 #define REASON_MAX_BYTES 120
 
-/* They may quote a target at any length. */
-static char *say_figures(const struct alert_reason *reason, enum notification_language language)
+/* The details of REASON, truncated because they may quote a target's response of any length. */
+static char *format_figures(const struct alert_reason *reason, enum notification_language language)
 {
 	char *text = audience_has_details(reason) ? facts_short(reason, language) : NULL;
 
@@ -40,8 +40,8 @@ static int status_in(const char *text)
 }
 
 /* The sentence of a check's reason, or the HTTP STATUS (0: unknown) if that is the reason. */
-static char *say_check(const struct alert *alert, const struct alert_reason *of, int status,
-	enum notification_language language)
+static char *format_check_reason(const struct alert *alert, const struct alert_reason *of,
+	int status, enum notification_language language)
 {
 	enum reason reason = of->code ? reason_find(of->code) : REASON_COUNT;
 	bool ja = language == NOTIFICATION_JAPANESE;
@@ -56,14 +56,14 @@ static char *say_check(const struct alert *alert, const struct alert_reason *of,
 }
 
 /* The reason of a flapping alert only counts the changes, so that of its present outage comes from a vote. NULL: there is none. */
-static char *say_outage(const struct alert *alert, enum notification_language language)
+static char *format_current_outage(const struct alert *alert, enum notification_language language)
 {
 	if (!outage_facts_is_down_again(alert))
 		return NULL;
 	json_t *votes = json_block_load(&alert->votes);
 	const json_t *vote = outage_facts_vote(votes);
 	char *code = mem_strdup(value_text(vote, "reason", NULL));
-	char *words = say_check(alert, &(struct alert_reason){.code = code},
+	char *words = format_check_reason(alert, &(struct alert_reason){.code = code},
 		(int)value_int(vote, "status", 0), language);
 
 	free(code);
@@ -75,20 +75,21 @@ char *short_reason_shared(const struct alert *alert, enum notification_language 
 {
 	if (one_seat_is_silent(alert))
 		return one_seat_cause(alert, language);
-	char *outage = say_outage(alert, language);
+	char *outage = format_current_outage(alert, language);
 
 	return outage ? outage
-		      : say_check(alert, &alert->reason, status_in(alert->reason.text), language);
+		      : format_check_reason(
+				alert, &alert->reason, status_in(alert->reason.text), language);
 }
 
 char *short_reason(const struct alert *alert, enum notification_language language)
 {
 	if (one_seat_is_silent(alert))
 		return one_seat_reason(alert, language);
-	char *outage = say_outage(alert, language);
+	char *outage = format_current_outage(alert, language);
 	if (outage)
 		return outage;
-	char *figures = say_figures(&alert->reason, language);
+	char *figures = format_figures(&alert->reason, language);
 	int status = status_in(alert->reason.text);
 
 	if (figures)
@@ -98,7 +99,7 @@ char *short_reason(const struct alert *alert, enum notification_language languag
 		status = (int)value_int(observed, "status", 0);
 		json_decref(observed);
 	}
-	return say_check(alert, &alert->reason, status, language);
+	return format_check_reason(alert, &alert->reason, status, language);
 }
 
 char *short_reason_constant(const struct alert *alert, enum notification_language language)
@@ -114,8 +115,9 @@ char *short_reason_constant(const struct alert *alert, enum notification_languag
 			: &alert->reason;
 	/* The texts about probes and objectives change without a record of the first one. */
 	char *figures = alert_traits(alert->kind)->subject == SUBJECT_MONITOR
-				? say_figures(first, language)
+				? format_figures(first, language)
 				: NULL;
 
-	return figures ? figures : say_check(alert, first, status_in(first->text), language);
+	return figures ? figures
+		       : format_check_reason(alert, first, status_in(first->text), language);
 }

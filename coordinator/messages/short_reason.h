@@ -5,7 +5,7 @@
 
 #include "coordinator/messages/notification.h"
 
-/* The caller frees each text. NULL: the words for the kind of ALERT say all that is known. */
+/* The caller frees each text. NULL: the reason adds nothing to the kind of ALERT. */
 
 /* With the figures of the finding: "the response took 3200 ms". */
 char *short_reason(const struct alert *alert, enum notification_language language);

@@ -10,7 +10,7 @@
 #include "coordinator/notify/direct.h"
 
 struct mail {
-	const char *from;      /* an address that mail_check_address() accepts */
+	const char *from;      /* an address that mail_is_address() accepts */
 	const char *reply_to;  /* the same; NULL: replies go to the sender */
 	const char *from_name; /* any string; NULL: "quorate" */
 	const struct strings *to;
