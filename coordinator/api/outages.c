@@ -95,7 +95,7 @@ static void results_cb(void *arg, enum store_error error UNUSED, const json_t *l
 		json_decref(result);
 	}
 	if (s->japanese)
-		audience_speak_japanese(failed);
+		audience_translate_to_japanese(failed);
 	const json_t *found = json_array_get(failed, 0);
 	add_outage(s, value_text(found, "detail", member_text(found, "reason")));
 	json_decref(failed);

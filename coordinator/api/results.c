@@ -90,7 +90,7 @@ static void results_cb(void *arg, enum store_error error UNUSED, const json_t *l
 	if (caller_scope(r))
 		audience_own_results(items);
 	if (query_enum(r, "lang", language_names, &language) && language == 1)
-		audience_speak_japanese(items);
+		audience_translate_to_japanese(items);
 	reply_list(r, items, cursor[0] ? cursor : NULL);
 }
 

@@ -16,7 +16,7 @@ char *agreement_quote(const json_t *seen)
 	return seen_quote(member_text(seen, "text"), json_is_true(json_object_get(seen, "mixed")));
 }
 
-/* Groups LIST by the member KEY of "seen": {KEY: {"seen", "seats", "regions"}}. VALUES: of the checks with a value, or the others. */
+/* Groups LIST by the member KEY of "seen": {KEY: {"seen", "seats", "regions"}}. VALUES selects the checks with a value, or those without. */
 static json_t *group(const json_t *list, const char *key, bool values)
 {
 	json_t *groups = json_object(), *one;

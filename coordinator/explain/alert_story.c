@@ -28,8 +28,8 @@ static bool is(const json_t *object, const char *name, const char *text)
 	return text_same(member_text(object, name), text);
 }
 
-/* A text that does not fit is cut; names and reasons have ceilings of their own. */
-#define say(words, ...) ((void)!buf_printf((words), __VA_ARGS__))
+/* Appends to WORDS, and ignores an overflow; names and reasons have their own size limits. */
+#define append_words(words, ...) ((void)!buf_printf((words), __VA_ARGS__))
 
 /* The facts with which an alert has opened, or its latest ones. */
 struct evidence {
@@ -63,15 +63,15 @@ static void evidence_clear(struct evidence *e)
 }
 
 /* "critical down" */
-static void say_what(struct buf *words, const struct evidence *e)
+static void append_severity_and_kind(struct buf *words, const struct evidence *e)
 {
-	say(words, "%s %s", severity_names[e->severity],
+	append_words(words, "%s %s", severity_names[e->severity],
 		e->kind < ALERT_KIND_COUNT ? alert_kind_names[e->kind] : "alert");
 }
 
-/* ---- who said what */
+/* ---- the votes */
 
-static bool is_one_of(const json_t *vote, const json_t *other)
+static bool is_down_for_same_reason(const json_t *vote, const json_t *other)
 {
 	const char *a = member_text(vote, "reason"), *b = member_text(other, "reason");
 
@@ -82,65 +82,65 @@ static bool is_one_of(const json_t *vote, const json_t *other)
 static bool was_named_before(const json_t *votes, size_t i)
 {
 	for (size_t k = 0; k < i; k++)
-		if (is_one_of(json_array_get(votes, i), json_array_get(votes, k)))
+		if (is_down_for_same_reason(json_array_get(votes, i), json_array_get(votes, k)))
 			return true;
 	return false;
 }
 
 /* "tokyo-1, osaka-1 (tcp.refused); paris-1 (tcp.timeout)": the counted votes that say down. */
-static void say_who(struct buf *words, const json_t *votes)
+static void append_down_voters(struct buf *words, const json_t *votes)
 {
 	const char *between = ": ";
 	json_t *vote, *other;
 	size_t i, k;
 
 	json_array_foreach (votes, i, vote) {
-		if (!is_one_of(vote, vote) || was_named_before(votes, i))
+		if (!is_down_for_same_reason(vote, vote) || was_named_before(votes, i))
 			continue;
 		json_array_foreach (votes, k, other) {
-			if (k < i || !is_one_of(vote, other))
+			if (k < i || !is_down_for_same_reason(vote, other))
 				continue;
-			say(words, "%s%s", between,
+			append_words(words, "%s%s", between,
 				member_text(other, "probe") ? member_text(other, "probe") : "?");
 			between = ", ";
 		}
-		say(words, " (%s)", member_text(vote, "reason"));
+		append_words(words, " (%s)", member_text(vote, "reason"));
 		between = "; ";
 	}
 }
 
 /* ---- why it opened */
 
-static void say_reason(struct buf *words, const struct alert_reason *reason)
+static void append_reason(struct buf *words, const struct alert_reason *reason)
 {
 	if (reason->text)
-		say(words, ". Seen: %s", reason->text);
+		append_words(words, ". Seen: %s", reason->text);
 	if (reason->code)
-		say(words, " (%s)", reason->code);
+		append_words(words, " (%s)", reason->code);
 	if (reason->blocked)
-		say(words, ". All seats were refused, so the probes may be blocked");
+		append_words(words, ". All seats were refused, so the probes may be blocked");
 }
 
-static void say_rounds(struct buf *words, int rounds)
+static void append_rounds(struct buf *words, int rounds)
 {
 	if (rounds == 1)
-		say(words, ", confirmed by a round of checks");
+		append_words(words, ", confirmed by a round of checks");
 	else if (rounds > 1)
-		say(words, ", in each of %d rounds", rounds);
+		append_words(words, ", in each of %d rounds", rounds);
 	else
-		say(words, ", by scheduled checks");
+		append_words(words, ", by scheduled checks");
 }
 
 static void why_down(struct buf *words, const struct evidence *e)
 {
 	const json_t *quorum = e->quorum;
 
-	say(words, "it is DOWN: %d of %d seats voted down, %d %s needed",
+	append_words(words, "it is DOWN: %d of %d seats voted down, %d %s needed",
 		int_of(json_object_get(quorum, "counted"), "down"), int_of(quorum, "seats"),
 		int_of(quorum, "down"), PLURAL(int_of(quorum, "down"), "is", "are"));
-	say_rounds(words, int_of(quorum, "rounds"));
-	say_who(words, e->votes);
-	say_reason(words, e->reason);
+	append_rounds(words, int_of(quorum, "rounds"));
+	append_down_voters(words, e->votes);
+	append_reason(words, e->reason);
 }
 
 static void why_regional(struct buf *words, const struct evidence *e)
@@ -149,20 +149,20 @@ static void why_regional(struct buf *words, const struct evidence *e)
 
 	int down = int_of(json_object_get(quorum, "counted"), "down");
 
-	say(words, "%d of %d seats kept voting down, ", down, int_of(quorum, "seats"));
+	append_words(words, "%d of %d seats kept voting down, ", down, int_of(quorum, "seats"));
 	if (down < int_of(quorum, "down"))
-		say(words, "fewer than the %d that make it DOWN", int_of(quorum, "down"));
+		append_words(words, "fewer than the %d that make it DOWN", int_of(quorum, "down"));
 	else
-		say(words, "but other checks did not confirm an outage");
-	say_who(words, e->votes);
-	say_reason(words, e->reason);
+		append_words(words, "but other checks did not confirm an outage");
+	append_down_voters(words, e->votes);
+	append_reason(words, e->reason);
 }
 
 static void why_undetermined(struct buf *words, const struct evidence *e)
 {
 	const json_t *quorum = e->quorum, *counted = json_object_get(quorum, "counted");
 
-	say(words,
+	append_words(words,
 		"the state was undetermined: of %d seats %d voted up (%d are needed), %d voted down (%d are needed), %d were silent",
 		int_of(quorum, "seats"), int_of(counted, "up") + int_of(counted, "warning"),
 		int_of(quorum, "up"), int_of(counted, "down"), int_of(quorum, "down"),
@@ -173,17 +173,17 @@ static void why_threshold(struct buf *words, const struct evidence *e)
 {
 	const json_t *quorum = e->quorum;
 
-	say(words, "%d or more of %d seats saw it cross its threshold", int_of(quorum, "down"),
-		int_of(quorum, "seats"));
-	say_reason(words, e->reason);
+	append_words(words, "%d or more of %d seats saw it cross its threshold",
+		int_of(quorum, "down"), int_of(quorum, "seats"));
+	append_reason(words, e->reason);
 }
 
-/* The reason alone says everything. */
-static void why_told(struct buf *words, const struct evidence *e)
+/* For kinds that the reason text explains by itself. */
+static void why_from_reason(struct buf *words, const struct evidence *e)
 {
 	const char *text = e->reason->text;
 
-	say(words, "%s", text ? text : "no reason was recorded");
+	append_words(words, "%s", text ? text : "no reason was recorded");
 }
 
 /* The budget, which follows the semicolon, would be out of date in a story. */
@@ -192,12 +192,12 @@ static void why_objective(struct buf *words, const struct evidence *e)
 	const char *text = e->reason->text;
 
 	if (text)
-		say(words, "%.*s", (int)strcspn(text, ";"), text);
+		append_words(words, "%.*s", (int)strcspn(text, ";"), text);
 	else
-		why_told(words, e);
+		why_from_reason(words, e);
 }
 
-static void say_why(struct buf *words, const struct evidence *e)
+static void append_why(struct buf *words, const struct evidence *e)
 {
 	static void (*const own[ALERT_KIND_COUNT + 1])(
 		struct buf * words, const struct evidence *e) = {
@@ -214,7 +214,7 @@ static void say_why(struct buf *words, const struct evidence *e)
 		 kind != ALERT_CERTIFICATE) /* that needs no quorum */
 		why_threshold(words, e);
 	else if (kind != ALERT_KIND_COUNT)
-		why_told(words, e);
+		why_from_reason(words, e);
 }
 
 /* ---- the story */
@@ -224,7 +224,7 @@ struct story {
 	struct buf words; /* of the next entry */
 };
 
-/* Makes the words an entry if the event has happened, that is if WALL_MS is set. */
+/* Adds the buffered text as an entry if WALL_MS is set, which means that the event has happened. Resets the buffer. */
 static void add(struct story *s, int64_t wall_ms)
 {
 	if (wall_ms != UNSET)
@@ -233,105 +233,108 @@ static void add(struct story *s, int64_t wall_ms)
 	buf_reset(&s->words);
 }
 
-static void tell_opening(struct story *s, const struct alert *alert, const struct evidence *first)
+static void add_opening_entries(
+	struct story *s, const struct alert *alert, const struct evidence *first)
 {
-	say(&s->words, "the first check that showed it began");
+	append_words(&s->words, "the first check that showed it began");
 	add(s, alert->started_wall_ms);
-	say(&s->words, "opened: ");
-	say_what(&s->words, first);
+	append_words(&s->words, "opened: ");
+	append_severity_and_kind(&s->words, first);
 	if (alert->held_ms >= 1000)
-		say(&s->words, ", after it had been held back for %lld s",
+		append_words(&s->words, ", after it had been held back for %lld s",
 			(long long)(alert->held_ms / 1000));
 	add(s, alert->opened_wall_ms);
 }
 
-static void tell_change(struct story *s, const struct alert *alert)
+static void add_change_entry(struct story *s, const struct alert *alert)
 {
 	struct evidence latest = latest_evidence(alert);
 
-	say(&s->words, "changed, now ");
-	say_what(&s->words, &latest);
-	say(&s->words, ", because ");
-	say_why(&s->words, &latest);
+	append_words(&s->words, "changed, now ");
+	append_severity_and_kind(&s->words, &latest);
+	append_words(&s->words, ", because ");
+	append_why(&s->words, &latest);
 	add(s, alert->changed_wall_ms);
 	evidence_clear(&latest);
 }
 
-static void tell_act(struct story *s, const struct alert_action *action, const char *what)
+static void add_action_entry(struct story *s, const struct alert_action *action, const char *what)
 {
-	say(&s->words, "%s%s%s", what, action->by ? " by " : "", action->by ? action->by : "");
+	append_words(
+		&s->words, "%s%s%s", what, action->by ? " by " : "", action->by ? action->by : "");
 	add(s, action->wall_ms);
 }
 
-/* A close by hand while the cause of the alert goes on. */
-static void say_closed_by(struct buf *words, const struct alert *alert, const char *by)
+/* Describes a manual close while the cause of the alert persists. */
+static void append_closed_by(struct buf *words, const struct alert *alert, const char *by)
 {
 	bool accepts = alert_traits(alert->kind)->close_accepts;
 
-	say(words, "closed manually by %s, %s", by,
+	append_words(words, "closed manually by %s, %s", by,
 		accepts ? "which accepted the new value" : "while its cause persisted");
 }
 
 /* What people did before the alert was reopened. */
-static void tell_past_acts(struct story *s, const struct alert *alert)
+static void add_past_actions(struct story *s, const struct alert *alert)
 {
 	const struct alert_past_action *past = alert->past_actions.item;
 
 	for (size_t i = 0; i < alert->past_actions.n; i++) {
 		if (text_same(past[i].what, "closed"))
-			say_closed_by(&s->words, alert, past[i].action.by);
+			append_closed_by(&s->words, alert, past[i].action.by);
 		else
-			say(&s->words, "%s by %s", past[i].what, past[i].action.by);
+			append_words(&s->words, "%s by %s", past[i].what, past[i].action.by);
 		add(s, past[i].action.wall_ms);
 	}
 }
 
-static void tell_comments(struct story *s, const struct alert *alert)
+static void add_comment_entries(struct story *s, const struct alert *alert)
 {
 	const struct alert_comment *comments = alert->comments.item;
 
 	for (size_t i = 0; i < alert->comments.n; i++) {
-		say(&s->words, "%s: %s", comments[i].action.by, comments[i].text);
+		append_words(&s->words, "%s: %s", comments[i].action.by, comments[i].text);
 		add(s, comments[i].action.wall_ms);
 	}
 }
 
-static void tell_reminders(struct story *s, const struct alert *alert)
+static void add_reminder_entry(struct story *s, const struct alert *alert)
 {
 	if (alert->reminders > 1)
-		say(&s->words, "the last of %lld reminders was sent", (long long)alert->reminders);
+		append_words(&s->words, "the last of %lld reminders was sent",
+			(long long)alert->reminders);
 	else
-		say(&s->words, "the reminder was sent");
+		append_words(&s->words, "the reminder was sent");
 	add(s, alert->reminded_wall_ms);
 }
 
-static void say_recovery(struct buf *words, const struct alert *alert)
+static void append_recovery(struct buf *words, const struct alert *alert)
 {
 	json_t *recovery = json_block_load(&alert->recovery);
 	const json_t *quorum = json_object_get(recovery, "quorum"),
 		     *counted = json_object_get(quorum, "counted");
 
-	say(words, "closed, because its cause ended");
+	append_words(words, "closed, because its cause ended");
 	if (quorum && alert->kind == ALERT_DOWN) {
-		say(words, ": %d of %d seats voted up, %d %s needed, and %d voted down",
+		append_words(words, ": %d of %d seats voted up, %d %s needed, and %d voted down",
 			int_of(counted, "up") + int_of(counted, "warning"), int_of(quorum, "seats"),
 			int_of(quorum, "up"), PLURAL(int_of(quorum, "up"), "is", "are"),
 			int_of(counted, "down"));
-		say_rounds(words, int_of(quorum, "rounds"));
+		append_rounds(words, int_of(quorum, "rounds"));
 	}
 	json_decref(recovery);
 }
 
-static void tell_close(struct story *s, const struct alert *alert)
+static void add_closing_entries(struct story *s, const struct alert *alert)
 {
-	say(&s->words, "its cause ended");
+	append_words(&s->words, "its cause ended");
 	add(s, alert->ended_wall_ms);
 	if (alert->closed.by)
-		say_closed_by(&s->words, alert, alert->closed.by);
+		append_closed_by(&s->words, alert, alert->closed.by);
 	else if (alert->closed_because)
-		say(&s->words, "closed, because %s", alert->closed_because);
+		append_words(&s->words, "closed, because %s", alert->closed_because);
 	else
-		say_recovery(&s->words, alert);
+		append_recovery(&s->words, alert);
 	add(s, alert->closed.wall_ms);
 }
 
@@ -349,7 +352,7 @@ static void sort(json_t *story)
 		}
 }
 
-/* ---- the whole */
+/* ---- the document */
 
 /* The latest facts in DOCUMENT, in the form of its "opening". */
 static json_t *evidence_json(const json_t *document, int64_t wall_ms)
@@ -394,17 +397,18 @@ static json_t *head_of(const json_t *alert)
 	return json_pick(alert, members);
 }
 
-static void tell_all(struct story *s, const struct alert *alert, const struct evidence *first)
+static void add_all_entries(
+	struct story *s, const struct alert *alert, const struct evidence *first)
 {
-	tell_opening(s, alert, first);
-	tell_change(s, alert);
-	tell_act(s, &alert->acknowledged, "acknowledged");
-	tell_act(s, &alert->action_requested, "action requested");
-	tell_past_acts(s, alert);
-	tell_comments(s, alert);
-	tell_reminders(s, alert);
-	tell_act(s, &alert->reopened, "reopened");
-	tell_close(s, alert);
+	add_opening_entries(s, alert, first);
+	add_change_entry(s, alert);
+	add_action_entry(s, &alert->acknowledged, "acknowledged");
+	add_action_entry(s, &alert->action_requested, "action requested");
+	add_past_actions(s, alert);
+	add_comment_entries(s, alert);
+	add_reminder_entry(s, alert);
+	add_action_entry(s, &alert->reopened, "reopened");
+	add_closing_entries(s, alert);
 	sort(s->entries);
 }
 
@@ -417,10 +421,10 @@ json_t *alert_story(const json_t *document)
 	(void)alert_decode(document, &alert);
 	struct evidence first = first_evidence(&alert);
 	buf_init(&s.words, WORDS_MAX_BYTES);
-	tell_all(&s, &alert, &first);
-	say(&s.words, "It opened because ");
-	say_why(&s.words, &first);
-	say(&s.words, ".");
+	add_all_entries(&s, &alert, &first);
+	append_words(&s.words, "It opened because ");
+	append_why(&s.words, &first);
+	append_words(&s.words, ".");
 	json_t *out = json_pack("{s:o, s:s, s:o, s:o, s:o, s:o?, s:o?}", "alert", head_of(document),
 		"sentence", buf_text(&s.words), "story", s.entries, "outlook", outlook_of(&first),
 		"opening", kept ? json_incref(kept) : evidence_json(document, alert.opened_wall_ms),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Why an alert opened, what happened meanwhile, why it closed: from the alert's own document, so
- * that it works for those that are long closed. */
+/* Explains why an alert opened, what happened meanwhile, and why it closed. It reads only the
+ * alert's document, so it also works for alerts that closed long ago. */
 #ifndef QUORATE_ALERT_STORY_H
 #define QUORATE_ALERT_STORY_H
 
@@ -9,9 +9,7 @@
 /*
  * {"alert": {id, case, kind, state, severity, monitor, probe, …}, "story": [{"at", "words"}] in the
  * order of time, "sentence": why it opened, "opening": {quorum, votes, …}, "latest": the same as of
- * its last change, or null, "closing": the same of its recovery, or null, "outlook": what would
- * have turned the decision when it opened, as of a monitor}; a new reference. Of an alert made for
- * an audience it tells no more than that shows.
+ * its last change, or null, "closing": the same of its recovery, or null, "outlook": which votes would have changed the decision at the opening}; a new reference. It reveals nothing that DOCUMENT lacks, so that may be a customer's view.
  */
 json_t *alert_story(const json_t *document);
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Tables of what a customer may see, one for each kind of object. A row shows one member: whole,
- * or through a table of its own, or as a function changes it. A member without a row is left out.
+ * Allowlists of what a customer may see, one table for each kind of object. A row passes one
+ * field: unchanged, filtered by a nested table, or converted by a function. Fields without a row
+ * are omitted.
  */
 #include "coordinator/explain/audience.h"
 
@@ -31,22 +32,22 @@ struct shown {
 	json_t *(*make)(const json_t *value, const json_t *whole);
 };
 
-static json_t *show(const json_t *whole, const struct shown *table);
+static json_t *filter_object(const json_t *whole, const struct shown *table);
 
-static json_t *show_value(const json_t *value, const struct shown *table)
+static json_t *filter_value(const json_t *value, const struct shown *table)
 {
 	json_t *out, *one;
 	size_t i;
 
 	if (!json_is_array(value))
-		return show(value, table);
+		return filter_object(value, table);
 	out = json_array();
 	json_array_foreach (value, i, one)
-		json_array_append_new(out, show(one, table));
+		json_array_append_new(out, filter_object(one, table));
 	return out;
 }
 
-static json_t *show(const json_t *whole, const struct shown *table)
+static json_t *filter_object(const json_t *whole, const struct shown *table)
 {
 	json_t *out;
 
@@ -60,7 +61,7 @@ static json_t *show(const json_t *whole, const struct shown *table)
 		if (table->make)
 			made = table->make(value, whole);
 		else
-			made = table->inside ? show_value(value, table->inside)
+			made = table->inside ? filter_value(value, table->inside)
 					     : json_deep_copy(value);
 		if (made)
 			json_object_set_new(out, table->name, made);
@@ -74,25 +75,25 @@ static json_t *show(const json_t *whole, const struct shown *table)
  * Texts of these reasons quote the target itself. Texts of the others may name something in
  * between (a resolver, a router, a proxy), so customers get the reason's fixed sentence.
  */
-static const char *const tellable[] = {"ok", "tls.", "http.", "content.", "slow.", "quorum.",
+static const char *const public_reasons[] = {"ok", "tls.", "http.", "content.", "slow.", "quorum.",
 	"objective.", "forecast.", "same.", "ntp.", "grpc.", "websocket.", "browser.",
 	"domain.expires"};
 
-static bool is_tellable(const char *code)
+static bool is_public_reason(const char *code)
 {
 	if (!code || strcmp(code, reason_code(REASON_HTTP_PROXY)) == 0)
 		return false;
-	for (size_t i = 0; i < ARRAY_LEN(tellable); i++)
-		if (strncmp(code, tellable[i], strlen(tellable[i])) == 0)
+	for (size_t i = 0; i < ARRAY_LEN(public_reasons); i++)
+		if (strncmp(code, public_reasons[i], strlen(public_reasons[i])) == 0)
 			return true;
 	return false;
 }
 
-static json_t *tell(const json_t *text, const char *code)
+static json_t *text_for_customer(const json_t *text, const char *code)
 {
 	enum reason reason = code ? reason_find(code) : REASON_COUNT;
 
-	if (is_tellable(code))
+	if (is_public_reason(code))
 		return json_deep_copy(text);
 	if (reason == REASON_COUNT || reason_class(reason) == REASON_CLASS_INTERNAL)
 		return NULL;
@@ -109,12 +110,12 @@ bool audience_has_details(const struct alert_reason *reason)
 
 static json_t *reason_text(const json_t *text, const json_t *reason)
 {
-	return tell(text, member_text(reason, "code"));
+	return text_for_customer(text, member_text(reason, "code"));
 }
 
 static json_t *finding_detail(const json_t *text, const json_t *finding)
 {
-	return tell(text, member_text(finding, "reason"));
+	return text_for_customer(text, member_text(finding, "reason"));
 }
 
 static const struct shown reason_shown[] = {{.name = "code"}, {.name = "text", .make = reason_text},
@@ -212,7 +213,7 @@ static json_t *vote_hops(const json_t *hops, const json_t *vote)
 	json_t *counted = unless_excluded(hops, vote), *out = NULL;
 
 	if (json_is_array(counted))
-		out = show_value(counted, hop_shown);
+		out = filter_value(counted, hop_shown);
 	json_decref(counted);
 	return out;
 }
@@ -265,7 +266,7 @@ bool audience_is_about_probe(const json_t *alert)
 
 json_t *audience_alert(const json_t *alert)
 {
-	return audience_is_about_probe(alert) ? NULL : show(alert, alert_shown);
+	return audience_is_about_probe(alert) ? NULL : filter_object(alert, alert_shown);
 }
 
 static bool is_about_shared_probe(const json_t *alert)
@@ -289,7 +290,7 @@ json_t *audience_own_alert(const json_t *alert)
 
 	if (is_about_shared_probe(alert))
 		return NULL;
-	out = show(alert, alert_shown);
+	out = filter_object(alert, alert_shown);
 	copy_member(out, alert, "url");
 	copy_member(out, alert, "superseded");
 	copy_member(json_object_get(out, "monitor"), json_object_get(alert, "monitor"), "memo");
@@ -307,7 +308,7 @@ static bool is_near(int64_t at_wall_ms, int64_t wall_ms)
 	return at_wall_ms != UNSET && llabs(at_wall_ms - wall_ms) < SECOND_MS;
 }
 
-/* Each cause of alert.changed leaves its time in the alert. In doubt the event counts as a change. */
+/* Each cause of alert.changed records its time in the alert. In doubt the event counts as a change. */
 bool audience_is_comment(const struct alert_event *event)
 {
 	const struct alert *alert = &event->alert;
@@ -390,7 +391,7 @@ json_t *audience_event(const json_t *event)
 		shown = audience_own_alert(data);
 	else if (topic == TOPIC_MANY_ALERTS)
 		shown = audience_list(data, audience_own_alert);
-	else /* The trouble of the customer's own channel has nothing of the operator's. */
+	else /* A problem of the customer's own channel reveals nothing about the operator. */
 		return out;
 	json_object_set_new(out, "data", shown ? shown : json_object());
 	return out;
@@ -399,10 +400,10 @@ json_t *audience_event(const json_t *event)
 /* ---- explanations */
 
 /*
- * Customers see what their own settings and monitors hold back, and no troubles of the operator or
- * of other customers.
+ * Customers see why their own settings and monitors delay an alert, but no problems of the
+ * operator or of other customers.
  */
-static const char *const tellable_holds[] = {"maintenance", "parent", "flapping", "after",
+static const char *const public_holds[] = {"maintenance", "parent", "flapping", "after",
 	"recovered_after", "certificate", "silence", "second_opinion", "shared_fault", "overruled",
 	"dispute", "pace", "backoff", "intermittent", "undetermined_after"};
 
@@ -413,14 +414,14 @@ static json_t *own_holds(const json_t *list, const json_t *whole UNUSED)
 
 	json_array_foreach (list, i, one) {
 		const char *why = member_text(one, "why");
-		for (size_t k = 0; why && k < ARRAY_LEN(tellable_holds); k++)
-			if (strcmp(why, tellable_holds[k]) == 0)
+		for (size_t k = 0; why && k < ARRAY_LEN(public_holds); k++)
+			if (strcmp(why, public_holds[k]) == 0)
 				json_array_append_new(out, json_deep_copy(one));
 	}
 	return out;
 }
 
-/* The sentence already names the person and the reason. */
+/* The original sentence of a paused monitor names the person and the reason, so it is replaced. */
 static json_t *sentence(const json_t *text, const json_t *explanation)
 {
 	const char *state = member_text(explanation, "state");
@@ -448,5 +449,5 @@ static const struct shown explanation_shown[] = {{.name = "monitor"}, {.name = "
 
 json_t *audience_explanation(const json_t *explanation)
 {
-	return show(explanation, explanation_shown);
+	return filter_object(explanation, explanation_shown);
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Documents for other readers. A customer is told everything about the monitor and nothing about
- * whoever looks at it: no probe's name, no other tenant, no names of people who work here, none of
- * the addresses that may be a proxy's of ours, no trouble of our own. What may be shown is listed
- * member by member (audience.c); what is not listed is left out.
+ * Filters and translates documents for their readers. A customer sees everything about the
+ * monitor and nothing about the operator: no probe names, other tenants or names of staff, no
+ * addresses that may belong to the operator's proxies, and no internal problems. audience.c has
+ * an allowlist of fields; all others are omitted.
  */
 #ifndef QUORATE_AUDIENCE_H
 #define QUORATE_AUDIENCE_H
@@ -11,7 +11,7 @@
 #include "proto/alert.h"
 
 /* An alert, or the explanation of a monitor (verdicts_explain()), for a customer; new references.
- * NULL for an alert about a probe: that is none of theirs. */
+ * NULL for an alert about a probe, which customers do not see. */
 json_t *audience_alert(const json_t *alert);
 json_t *audience_explanation(const json_t *explanation);
 bool audience_is_about_probe(const json_t *alert);
@@ -28,7 +28,7 @@ void audience_own_results(json_t *results);
 bool audience_is_comment(const struct alert_event *event);
 /* Whether the organizations in SCOPE (registry_owns()) may read EVENT, an event of the stream or a message about one. */
 bool audience_may_read(const json_t *event, const char *scope);
-/* What they may read of such an event, or of a message that lists several; a new reference. */
+/* The part of such an event, or of a message that lists several, that they may read; a new reference. */
 json_t *audience_event(const json_t *event);
 /* DATA, that of a message which lists alerts, with each alert reduced by VIEW, and without addresses; a new reference. */
 json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert));
@@ -45,7 +45,7 @@ char *audience_reason_only_japanese(const struct alert_reason *reason);
 /* Puts the Japanese sentence of each reason in the place of its English one, at any depth. A new
  * reference. */
 json_t *audience_japanese(const json_t *document);
-/* The same in VALUE itself, whose depth is bounded because it is our own. */
-void audience_speak_japanese(json_t *value);
+/* Like audience_japanese(), in place. The recursion is bounded because the coordinator has built VALUE. */
+void audience_translate_to_japanese(json_t *value);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Puts Japanese in the place of the English sentences in what the API tells of monitors and alerts. */
+/* Replaces the English sentences in API documents about monitors and alerts by Japanese ones. */
 #include "coordinator/explain/audience.h"
 
 #include "coordinator/explain/change_words.h"
@@ -100,7 +100,7 @@ char *audience_reason_japanese(const json_t *reason)
 		member_text(reason, "text"));
 }
 
-/* Takes TEXT; NULL leaves the member as it is. */
+/* Takes ownership of TEXT; NULL leaves the member as it is. */
 static void replace(json_t *object, const char *name, char *text)
 {
 	if (text)
@@ -110,7 +110,7 @@ static void replace(json_t *object, const char *name, char *text)
 
 /* "2 of 3 replies from …" ("answered by" up to version 0.2) in Japanese; NULL: DETAIL is not about
  * pings. The caller frees it. */
-static char *count_answers(const char *detail)
+static char *translate_ping_replies(const char *detail)
 {
 	size_t got = strspn(detail, "0123456789"), sent = strspn(detail + got, " of0123456789");
 
@@ -122,12 +122,12 @@ static char *count_answers(const char *detail)
 		"%.*s 回中 %.*s 回応答", (int)(sent - 5), detail + got + 4, (int)got, detail);
 }
 
-/* When all is well, most details are values. These are sentences. */
-static void say_success(json_t *object)
+/* Translates the few details of successful checks that are sentences; most are plain values. */
+static void translate_success(json_t *object)
 {
 	const char *detail = member_text(object, "detail");
-	char *answers = detail ? count_answers(detail) : NULL;
-	const char *ja = answers;
+	char *replies = detail ? translate_ping_replies(detail) : NULL;
+	const char *ja = replies;
 
 	if (detail && strncmp(detail, "connected to ", 13) == 0)
 		ja = "接続しました";
@@ -135,11 +135,11 @@ static void say_success(json_t *object)
 		ja = "ポートは閉じています";
 	if (ja)
 		json_object_set_new(object, "detail", json_string(ja));
-	free(answers);
+	free(replies);
 }
 
-/* Why nothing is told yet, by the names in coordinator/verdicts/wait_reasons.c. */
-static void say_wait(json_t *object)
+/* Translates why an alert is delayed. The keys are the names in coordinator/verdicts/wait_reasons.c. */
+static void translate_wait_reason(json_t *object)
 {
 	static const char *const reasons[][2] = {
 		// clang-format off
@@ -178,12 +178,12 @@ static void say_wait(json_t *object)
 }
 
 /* An alert's reason has a sentence; a vote has a code only. */
-static void say_in_japanese(json_t *object)
+static void translate_object(json_t *object)
 {
 	const char *code = member_text(object, "reason");
 	enum reason reason = code ? reason_find(code) : REASON_COUNT;
 
-	say_wait(object);
+	translate_wait_reason(object);
 	if (json_object_get(object, "all_regions"))
 		change_words_set(object, NOTIFICATION_JAPANESE);
 	else if (member_text(object, "what") && member_text(object, "words"))
@@ -195,31 +195,31 @@ static void say_in_japanese(json_t *object)
 	if (json_object_get(object, "text"))
 		replace(object, "text", audience_reason_japanese(object));
 	if (reason == REASON_OK)
-		say_success(object);
+		translate_success(object);
 	else if (reason != REASON_COUNT)
 		replace(object, "detail",
 			with_facts(reason_text_ja(reason), code, member_text(object, "detail"),
 				false));
 }
 
-void audience_speak_japanese(json_t *value)
+void audience_translate_to_japanese(json_t *value)
 {
 	const char *name;
 	json_t *inner;
 	size_t i;
 
 	if (json_is_object(value))
-		say_in_japanese(value);
+		translate_object(value);
 	json_object_foreach (value, name, inner)
-		audience_speak_japanese(inner);
+		audience_translate_to_japanese(inner);
 	json_array_foreach (value, i, inner)
-		audience_speak_japanese(inner);
+		audience_translate_to_japanese(inner);
 }
 
 json_t *audience_japanese(const json_t *document)
 {
 	json_t *out = json_deep_copy(document);
 
-	audience_speak_japanese(out);
+	audience_translate_to_japanese(out);
 	return out;
 }

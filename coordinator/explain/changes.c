@@ -21,7 +21,7 @@ const char *const change_kind_names[] = {
 const char *const change_phase_names[] = {
 	"resolve", "connect", "tls", "first_byte", "transfer", NULL};
 
-/* Takes FROM and TO, which may be NULL. */
+/* Takes ownership of FROM and TO, which may be NULL. */
 static void add_change(json_t *out, enum change_kind kind, const char *host, char *from, char *to)
 {
 	json_array_append_new(
@@ -221,7 +221,7 @@ static void find_certificate(const struct result_comparison *c, const char *host
 		return;
 	if (!*now.address && c->failing->address && now.hop + 1 == count_hops(c->failing))
 		url_host(c->failing->address, now.address);
-	/* The history says nothing about the certificate of a server that it has never met. */
+	/* A server at a new address has no earlier certificate to compare with. */
 	if (strcmp(before.address, now.address) != 0 && is_address_steady(c, &before))
 		return;
 	const struct certificate *old = certificate_of(m, c->working, &before),

@@ -55,7 +55,7 @@ static size_t read_words(const char **format, char words[WORDS_SIZE])
 	return n;
 }
 
-/* Reads the VALUES with which FORMAT has printed the WHOLE of TEXT, or its beginning. A value ends where the words after it first occur. */
+/* Matches TEXT (all of it if WHOLE, else a prefix) against the printf FORMAT, and extracts the VALUES. A value ends where the words after it first occur. */
 static bool match(const char *format, const char *text, bool whole, struct span values[VALUES_MAX])
 {
 	char words[WORDS_SIZE] = "";
@@ -82,7 +82,7 @@ static bool match(const char *format, const char *text, bool whole, struct span 
 	return !whole || text[n] == '\0';
 }
 
-/* Takes B, and returns its text if it is COMPLETE. */
+/* Returns the text of B if COMPLETE, else NULL. B is empty afterwards. */
 static char *finish(struct buf *b, bool complete)
 {
 	if (complete)
@@ -92,7 +92,7 @@ static char *finish(struct buf *b, bool complete)
 }
 
 /* TEXT is a duration such as "3m 20s", "1h30m" or "4.0 s"; else the result is NULL. */
-static char *say_duration(const char *text, enum notification_language language)
+static char *spell_duration(const char *text, enum notification_language language)
 {
 	bool fits = *text != '\0', ja = language == NOTIFICATION_JAPANESE;
 	struct buf out;
@@ -118,7 +118,7 @@ static char *say_duration(const char *text, enum notification_language language)
 }
 
 /* TEXT is a duration, or a date such as "2027-01-03"; else the result is NULL. */
-static char *say_time(const char *text, enum notification_language language)
+static char *spell_time(const char *text, enum notification_language language)
 {
 	char *instant = mem_printf("%sT00:00:00Z", text), day[TIME_WORDS_SIZE];
 	int64_t wall_ms;
@@ -126,17 +126,17 @@ static char *say_time(const char *text, enum notification_language language)
 
 	free(instant);
 	if (!is_date)
-		return say_duration(text, language);
+		return spell_duration(text, language);
 	const struct wall_time t = wall_time("UTC", wall_ms);
 	return mem_strdup(time_words_day(day, language, 0, t.month, t.day));
 }
 
 static char *translate(const struct form *forms, const char *english, int depth);
-static char *tidy(char *text);
+static char *normalize_japanese(char *text);
 
-static char *say_term(const char *english, int depth)
+static char *translate_term(const char *english, int depth)
 {
-	char *ja = say_time(english, NOTIFICATION_JAPANESE);
+	char *ja = spell_time(english, NOTIFICATION_JAPANESE);
 
 	for (enum reason reason = 0; !ja && reason < REASON_COUNT; reason++)
 		if (strcmp(english, reason_text_en(reason)) == 0)
@@ -144,12 +144,12 @@ static char *say_term(const char *english, int depth)
 	return ja || depth == DEPTH_MAX ? ja : translate(terms, english, depth + 1);
 }
 
-/* MARK is that of the value in the form: '@' or '#'. */
+/* MARK precedes the value's number in the form: '@' translates it, '#' spells out a time in English. */
 static bool add_term(struct buf *out, char mark, struct span value, int depth)
 {
 	char *english = mem_printf("%.*s", (int)value.n, value.at),
-	     *words = mark == '@' ? say_term(english, depth)
-				  : say_time(english, NOTIFICATION_ENGLISH);
+	     *words = mark == '@' ? translate_term(english, depth)
+				  : spell_time(english, NOTIFICATION_ENGLISH);
 	bool added = words && buf_add(out, words, strlen(words)) == 0;
 
 	free(words);
@@ -195,9 +195,9 @@ char *facts_japanese(const char *english)
 
 char *facts_japanese_term(const char *english)
 {
-	char *ja = say_term(english, 0);
+	char *ja = translate_term(english, 0);
 
-	return ja ? tidy(ja) : NULL;
+	return ja ? normalize_japanese(ja) : NULL;
 }
 
 char *facts_short(const struct alert_reason *reason, enum notification_language language)
@@ -211,7 +211,9 @@ char *facts_short(const struct alert_reason *reason, enum notification_language 
 		char *text = fill(f->brief[language], values, 0);
 		bool quoted = strcmp(f->brief[language], "$1") == 0;
 		if (text)
-			return language == NOTIFICATION_JAPANESE && !quoted ? tidy(text) : text;
+			return language == NOTIFICATION_JAPANESE && !quoted
+				       ? normalize_japanese(text)
+				       : text;
 	}
 	return NULL;
 }
@@ -222,7 +224,7 @@ char *facts_reword(const char *english, const char *format, const char *const *f
 	struct span values[VALUES_MAX] = {0};
 	char *text = match(format, english, true, values) ? fill(forms[language], values, 0) : NULL;
 
-	return text && language == NOTIFICATION_JAPANESE ? tidy(text) : text;
+	return text && language == NOTIFICATION_JAPANESE ? normalize_japanese(text) : text;
 }
 
 /* ---- texts without English */
@@ -248,8 +250,8 @@ static bool is_joined(char before, char after)
 	       (wide_after || isdigit((unsigned char)after)) && (wide_before || wide_after);
 }
 
-/* Takes TEXT, which is Japanese, and outside of quotations translates "ms" and "(absent)" and removes the blanks around numbers. */
-static char *tidy(char *text)
+/* Takes ownership of TEXT, which is Japanese, and outside of quotations translates "ms" and "(absent)" and removes the blanks around numbers. */
+static char *normalize_japanese(char *text)
 {
 	char *out = mem_alloc(4 * strlen(text) + 1), *end = out;
 
@@ -274,7 +276,7 @@ static char *tidy(char *text)
 	return out;
 }
 
-/* A value of a form may have taken in the rest of an English sentence. Commands and names of steps are in single quotes. */
+/* Whether TEXT has English prose, as when a matched value includes the rest of a sentence. Commands and names of steps are in single quotes. */
 static bool has_prose(const char *text)
 {
 	bool quoted = false;
@@ -321,7 +323,7 @@ char *facts_only_japanese(const char *english)
 	char *ja = facts_japanese(english);
 
 	if (ja && !has_prose(ja))
-		return tidy(ja);
+		return normalize_japanese(ja);
 	free(ja);
 	return pick_values(english);
 }

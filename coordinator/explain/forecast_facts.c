@@ -11,7 +11,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#define MIDDLE_MAX 64 /* of more values, the first ones say enough */
+#define MEDIAN_VALUES_MAX 64 /* a median uses only the first so many values */
 
 /* ---- the rule */
 
@@ -51,8 +51,8 @@ static int by_size(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* The value in the middle; NAN: there is none. */
-static double middle(double *value, size_t n)
+/* The median; NAN if N is 0. Sorts VALUE. */
+static double median(double *value, size_t n)
 {
 	if (n > 1)
 		qsort(value, n, sizeof(*value), by_size);
@@ -74,43 +74,43 @@ static bool read_time(const json_t *value, double *out_s)
 	return true;
 }
 
-void forecast_take_results(struct forecast_facts *f, const json_t *results)
+void forecast_read_results(struct forecast_facts *f, const json_t *results)
 {
-	double from[MIDDLE_MAX], to[MIDDLE_MAX], value[MIDDLE_MAX];
+	double from[MEDIAN_VALUES_MAX], to[MEDIAN_VALUES_MAX], value[MEDIAN_VALUES_MAX];
 	size_t n_from = 0, n_to = 0, n_values = 0, i;
 	const json_t *result;
 
 	json_array_foreach (results, i, result) {
 		const json_t *number = json_object_get(result, "value");
-		if (i == MIDDLE_MAX)
+		if (i == MEDIAN_VALUES_MAX)
 			break;
 		n_from += read_time(value_at(result, "certificate.not_before"), &from[n_from]);
 		n_to += read_time(value_at(result, "certificate.not_after"), &to[n_to]);
 		if (json_is_number(number))
 			value[n_values++] = json_number_value(number);
 	}
-	f->certificate_from_s = n_from > 0 ? (int64_t)middle(from, n_from) : 0;
-	f->certificate_to_s = n_to > 0 ? (int64_t)middle(to, n_to) : 0;
-	f->value = middle(value, n_values);
+	f->certificate_from_s = n_from > 0 ? (int64_t)median(from, n_from) : 0;
+	f->certificate_to_s = n_to > 0 ? (int64_t)median(to, n_to) : 0;
+	f->value = median(value, n_values);
 }
 
 /* The response time of the day that begins at DAY; NAN: there is none. */
 static double response_of(const json_t *steps, int64_t day)
 {
-	double value[MIDDLE_MAX], from_s;
+	double value[MEDIAN_VALUES_MAX], from_s;
 	const json_t *step;
 	size_t n = 0, i;
 
 	json_array_foreach (steps, i, step) {
 		const json_t *p50 = json_object_get(step, "p50_us");
-		if (json_is_number(p50) && n < MIDDLE_MAX &&
+		if (json_is_number(p50) && n < MEDIAN_VALUES_MAX &&
 			read_time(json_object_get(step, "from"), &from_s) && (int64_t)from_s == day)
 			value[n++] = json_number_value(p50);
 	}
-	return middle(value, n);
+	return median(value, n);
 }
 
-void forecast_take_history(struct forecast_facts *f, const json_t *steps, int64_t now_s)
+void forecast_read_history(struct forecast_facts *f, const json_t *steps, int64_t now_s)
 {
 	int64_t today = now_s - now_s % DAY_S;
 

@@ -11,17 +11,18 @@
 
 #include <jansson.h>
 
-/* So many whole days (UTC) of the history say where response times drift. */
+/* The number of whole days (UTC) of history from which the trend of response times is computed. */
 #define FORECAST_DAYS 28
 
 /* The thresholds of M, and how far it looks ahead. Returns false if it wants no forecasts. */
 bool forecast_rule_of(const struct monitor *m, struct forecast_rule *out);
-/* Takes certificate and value from RESULTS, the newest one of each voter. Of different ones, that in the middle counts. */
-void forecast_take_results(struct forecast_facts *f, const json_t *results);
-/* Takes the response times from STEPS, a list of {"from" (seconds, or RFC 3339), "p50_us"} for each day and region, of the
- * FORECAST_DAYS whole days before NOW_S. Of several regions the one in the middle counts. */
-void forecast_take_history(struct forecast_facts *f, const json_t *steps, int64_t now_s);
-/* The finding as a sentence without its end. DAY: of found->at_s, as people write it. The caller frees it. */
+/* Reads the certificate and the value from RESULTS, the newest result of each voter. If they differ, the median is used. */
+void forecast_read_results(struct forecast_facts *f, const json_t *results);
+/* Reads the response times from STEPS, a list of {"from" (seconds, or RFC 3339), "p50_us"} for
+ * each day and region, for the FORECAST_DAYS whole days before NOW_S. The median of the regions
+ * is used. */
+void forecast_read_history(struct forecast_facts *f, const json_t *steps, int64_t now_s);
+/* The finding as a sentence without a final period. DAY is found->at_s as a formatted date. The caller frees the text. */
 char *forecast_words(const struct monitor *m, const struct forecast_facts *f,
 	const struct forecast *found, const char *day);
 

@@ -43,7 +43,7 @@ static bool reaches(const json_t *path)
 	return json_is_true(json_object_get(path, "reached"));
 }
 
-/* Why the path says nothing, as after a failed lookup; NULL: it was traced. */
+/* Why the path could not be traced, such as a failed lookup; NULL: it was traced. */
 static const char *obstacle_of(const json_t *path)
 {
 	const char *error = member_text(path, "error");
@@ -62,7 +62,7 @@ size_t path_place_of(const json_t *path, const char *address)
 	return 0;
 }
 
-/* The last router of PATH that answered, and is on OTHER, too, unless that is NULL. The target itself is no router. */
+/* The last router of PATH that responded, and is on OTHER, too, unless that is NULL. The target itself is no router. */
 static const char *last_router(const json_t *path, const json_t *other)
 {
 	for (size_t place = length(path) - (reaches(path) && length(path) > 0); place > 0;
@@ -74,7 +74,7 @@ static const char *last_router(const json_t *path, const json_t *other)
 	return NULL;
 }
 
-/* Whether a trace that ends says nothing, because the one that succeeds ends there as well. */
+/* Whether both traces end at the same router, so that the end of the failing one proves nothing. */
 static bool end_together(const json_t *failing, const json_t *passing)
 {
 	const char *a = last_router(failing, NULL), *b = last_router(passing, NULL);

@@ -14,14 +14,14 @@
 
 extern const char *const path_finding_names[]; /* reached common apart silent unclear */
 
-/* Whether REASON says that a connection timed out or found no way, which a trace by TCP can locate. */
+/* Whether REASON says that a connection timed out or found no route, which a trace by TCP can locate. */
 bool paths_can_locate(enum reason reason);
 
 /* Whether PATH, which may be NULL, was traced by TCP to its end. */
 bool path_is_complete_tcp(const json_t *path);
-/* The address of the hop at PLACE, from 1; NULL: it did not respond. */
+/* The address of the hop at position PLACE, counted from 1; NULL: it did not respond. */
 const char *path_address_at(const json_t *path, size_t place);
-/* The first place of ADDRESS on PATH; 0: it is not on it. */
+/* The first position of ADDRESS on PATH; 0: it is not on it. */
 size_t path_place_of(const json_t *path, const char *address);
 
 /*

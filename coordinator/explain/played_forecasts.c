@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define OLD_MS (2 * DAY_MS) /* an older result says nothing of now */
+#define OLD_MS (2 * DAY_MS) /* an older result is ignored */
 
 struct play {
 	const struct monitor *m;
@@ -42,8 +42,8 @@ static void find_month(int64_t now_ms, struct forecast_facts *f)
 	f->month_to_s = to_ms / 1000;
 }
 
-/* What the newest result before NOW_MS said. */
-static void take_sample(const struct played_votes *h, int64_t now_ms, struct forecast_facts *f)
+/* Reads the newest sample up to NOW_MS into F. */
+static void read_sample(const struct played_votes *h, int64_t now_ms, struct forecast_facts *f)
 {
 	json_t *list = json_array();
 
@@ -55,7 +55,7 @@ static void take_sample(const struct played_votes *h, int64_t now_ms, struct for
 			json_array_append(list, s->result);
 		break;
 	}
-	forecast_take_results(f, list);
+	forecast_read_results(f, list);
 	json_decref(list);
 }
 
@@ -69,15 +69,15 @@ static void end(struct play *p, int64_t closed_at_ms)
 	p->text = NULL;
 }
 
-static void look(struct play *p, int64_t now_ms)
+static void evaluate_hour(struct play *p, int64_t now_ms)
 {
 	struct forecast_facts facts = {.n_responses = 0};
 	struct forecast found;
 	char day[TIME_TEXT_SIZE];
 	bool open = p->alert.opened_at_ms != 0;
 
-	take_sample(p->h, now_ms, &facts);
-	forecast_take_history(&facts, p->days, now_ms / 1000);
+	read_sample(p->h, now_ms, &facts);
+	forecast_read_history(&facts, p->days, now_ms / 1000);
 	find_month(now_ms, &facts);
 	if (!forecast_find(&p->rule, &facts, open, now_ms / 1000, &found)) {
 		end(p, now_ms);
@@ -102,6 +102,6 @@ void played_forecasts_play(const struct played_votes *h, const struct monitor *m
 	if (!forecast_rule_of(m, &p.rule))
 		return;
 	for (int64_t now_ms = from_wall_ms; now_ms <= to_wall_ms; now_ms += HOUR_MS)
-		look(&p, now_ms);
+		evaluate_hour(&p, now_ms);
 	end(&p, INT64_MAX);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Which forecasts a monitor would have raised: core/forecast.h, asked again for each hour of the past. */
+/* Backtests forecasts: evaluates core/forecast.h for each hour of a past period. */
 #ifndef QUORATE_EXPLAIN_PLAYED_FORECASTS_H
 #define QUORATE_EXPLAIN_PLAYED_FORECASTS_H
 
@@ -14,7 +14,7 @@ typedef void (*played_forecast_fn)(void *arg, const struct played_forecast *aler
 
 /*
  * Calls FN with each alert of the kind forecast that M would have raised between FROM and TO. H has its results of this time. Months
- * are those of UTC. DAYS has the steps for forecast_take_history(), from FORECAST_DAYS before FROM.
+ * are those of UTC. DAYS has the steps for forecast_read_history(), from FORECAST_DAYS before FROM.
  */
 void played_forecasts_play(const struct played_votes *h, const struct monitor *m,
 	const json_t *days, int64_t from_wall_ms, int64_t to_wall_ms, played_forecast_fn fn,

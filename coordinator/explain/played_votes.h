@@ -34,7 +34,7 @@ struct played_votes {
 };
 
 /* Adds RESULT, which is not newer than those added before. PROBE is a name or an id. Returns the vote, borrowed until the next call,
- * or NULL if the probe is one too many. */
+ * or NULL if the probe would exceed probes_max. */
 struct rehearsal_vote *played_votes_add(
 	struct played_votes *p, const char *probe, int64_t started_ms, const json_t *result);
 /* Gives the seats of M, whose id is ID, to the failure domains. Drops the votes of the others, and sorts the rest by their end. */

@@ -60,14 +60,14 @@ json_t *rule_of_monitor(struct registry *r, const struct monitor *m)
 	return out;
 }
 
-/* ---- what would turn it */
+/* ---- what would change the decision */
 
 const char *const decision_words[] = {"UNDETERMINED", "UP", "DEGRADED", "DOWN"};
 static const char *const seat_words[] = {"down", "up", "warning", "silent"};
 static const char *const turning_words[] = {
 	"saying down", "saying up", "warning", "falling silent"};
 
-/* "2 more seats", when it does not matter which ones. SAY is how many say so already. */
+/* "2 more seats", when it does not matter which ones. SAY is the number of seats that already vote that way. */
 static int any_seats(char *text, size_t room, const struct quorum_rule *rule, int seats, int say)
 {
 	if (seats == rule->seats)

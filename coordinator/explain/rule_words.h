@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A quorum rule as people are told of it: what it asks for, what it bears, and what would turn its
- * decision. */
+/* Describes a quorum rule for people: what it requires, which faults it tolerates, and what
+ * would change its decision. */
 #ifndef QUORATE_RULE_WORDS_H
 #define QUORATE_RULE_WORDS_H
 
@@ -13,7 +13,7 @@ const char *rule_words(const struct quorum_rule *rule, char words[RULE_WORDS_SIZ
 /* UP, DOWN … by enum decision. */
 extern const char *const decision_words[];
 
-/* What would turn the decision at TALLY, the fewest seats first: [{"to", "seats", "say", "of",
+/* What would change the decision at TALLY, the fewest seats first: [{"to", "seats", "say", "of",
  * "whoever", "words"}]; DEGRADED only where somebody warns. A new reference. */
 json_t *outlook_json(const struct quorum_rule *rule, const struct tally *tally);
 /* RULE of monitor M; a new reference. */

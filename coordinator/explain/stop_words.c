@@ -149,9 +149,9 @@ static void add_sentence(char **words, const struct sighting *s, bool names_addr
 		add_rejection(words, s, ja);
 }
 
-/* ---- the whole */
+/* ---- the complete text */
 
-/* Makes the two sightings S one if they agree, and returns their number. */
+/* Merges the two sightings S if they agree. Returns how many remain. */
 static int merge(struct sighting s[2], const json_t *first, const json_t *second)
 {
 	bool is_one_region = text_same(s[0].from[0], s[1].from[0]);

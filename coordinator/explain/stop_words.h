@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Says where traces by TCP stop (paths.h), in all languages. The words are made from the data alone,
- * and name no culprit: a trace cannot tell the last router from the host's own firewall.
+ * and name no cause: a trace cannot tell the last router from the host's own firewall.
  */
 #ifndef QUORATE_EXPLAIN_STOP_WORDS_H
 #define QUORATE_EXPLAIN_STOP_WORDS_H

@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-/* A sentence about VOTES, as an explanation has them; NULL: those that count have no two addresses. */
+/* A sentence about VOTES, as an explanation has them; NULL: the counted votes have fewer than two addresses. */
 json_t *target_addresses_words(const json_t *votes);
 
 #endif

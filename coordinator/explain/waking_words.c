@@ -25,7 +25,7 @@ static const char *const why_nobody[][NOTIFICATION_LANGUAGES] = {
 };
 // clang-format on
 
-/* When ONE will be woken; 0: it was. */
+/* When the recipient ONE will be woken; 0: already woken. */
 static int64_t due_wall_ms(const json_t *one)
 {
 	int64_t wall_ms;
@@ -61,8 +61,8 @@ static char *list_names(const json_t *recipients, int64_t wall_ms, bool ja)
 	return text;
 }
 
-/* NULL: nobody is next. */
-static char *say_next(
+/* The clause about the recipients who are woken next; NULL: there are none. */
+static char *format_next_wake_up(
 	const json_t *recipients, int64_t wall_ms, enum notification_language language)
 {
 	bool ja = language == NOTIFICATION_JAPANESE;
@@ -95,7 +95,7 @@ char *waking_words(enum waking_status status, const json_t *recipients, int64_t 
 {
 	bool ja = language == NOTIFICATION_JAPANESE;
 	char *woken = list_names(recipients, 0, ja),
-	     *next = say_next(recipients, wall_ms, language);
+	     *next = format_next_wake_up(recipients, wall_ms, language);
 	char *text;
 
 	if (woken && next)

@@ -10,7 +10,7 @@
 
 enum waking_status {
 	WAKING_NO_OUTAGE,
-	WAKING_PLANNED, /* the recipients say the rest */
+	WAKING_PLANNED, /* the details are in the list of recipients */
 	WAKING_NONE_OF_YOURS,
 	WAKING_MINORITY,
 	WAKING_REACHED,

@@ -218,9 +218,9 @@ static void evaluate_forecast(struct verdicts *v, const struct monitor *m, const
 		if (is_forecast_of(alert, of))
 			rule = forecast_rule_for(&rule, of);
 	results = verdicts_results(v, &m->id);
-	forecast_take_results(&facts, results);
+	forecast_read_results(&facts, results);
 	json_decref(results);
-	forecast_take_history(&facts, steps, now_s);
+	forecast_read_history(&facts, steps, now_s);
 	set_month_bounds(v, m, now_s, &facts);
 	struct damping damping = watch_damping(&wd->w->rule);
 	bool is_predicted = forecast_damp_alert(&wd->w->forecast_damper, &damping, open,

@@ -144,10 +144,10 @@ static void one_probe_alone_decides_nothing(void **state)
 			    "\"p50_us\": null}, {\"from\": 1123200, \"p50_us\": 1}]");
 
 	(void)state;
-	forecast_take_results(&f, results);
+	forecast_read_results(&f, results);
 	assert_true(f.value == 13);
 	assert_int_equal(f.certificate_to_s - f.certificate_from_s, 90 * DAY_S);
-	forecast_take_history(&f, days, 13 * DAY_S + 5); /* of which nothing is over yet */
+	forecast_read_history(&f, days, 13 * DAY_S + 5); /* of which nothing is over yet */
 	assert_int_equal(f.n_responses, 2);
 	assert_true(f.response[0].value == 110 && f.response[1].value == 120);
 	json_decref(results);

@@ -75,7 +75,7 @@ static void add_japanese(json_t *out, const json_t *vote)
 	if (!code || !detail || strcmp(code, reason_code(REASON_OK)) == 0)
 		return;
 	json_t *finding = json_pack("{s:s, s:s}", "reason", code, "detail", detail);
-	audience_speak_japanese(finding);
+	audience_translate_to_japanese(finding);
 	json_object_set(out, "ja", json_object_get(finding, "detail"));
 	json_decref(finding);
 }
