@@ -137,7 +137,7 @@ static void look(void *arg)
 	struct hand_over *h = arg;
 	const char *channel = notify_sending(h->c->notify);
 
-	if (!cluster_heir(h->c->cluster, h->heir, h->why)) {
+	if (!cluster_successor(h->c->cluster, h->heir, h->why)) {
 		give_up(h, 409, "no-successor");
 	} else if (!channel) {
 		verdicts_flush_ledger(h->c->verdicts, on_committed, h);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Snapshots on the disk: one file for each, named by the id of its alert. Errors are logged, since the snapshots go on in memory. */
+/* Snapshots on the disk: one file for each, named by the id of its alert. Errors are logged, since the snapshots remain in memory. */
 #ifndef QUORATE_CLUSTER_ALERT_SNAPSHOT_FILES_H
 #define QUORATE_CLUSTER_ALERT_SNAPSHOT_FILES_H
 

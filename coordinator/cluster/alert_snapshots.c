@@ -17,30 +17,30 @@
 #include <string.h>
 #include <uthash.h>
 
-#define TURN_MS        1000
-#define RETRY_MS       5000
-#define TEXT_MAX_BYTES (SNAPSHOT_LINE_MAX_BYTES - 8)
-#define ROOM_BYTES     ((size_t)128 << 20) /* of all texts together */
+#define SNAPSHOTS_TICK_MS 1000
+#define RETRY_MS          5000
+#define TEXT_MAX_BYTES    (SNAPSHOT_LINE_MAX_BYTES - 8)
+#define TOTAL_MAX_BYTES   ((size_t)128 << 20) /* of all texts together */
 
 struct snapshot {
 	char alert[ID_TEXT_SIZE];
 	char *text;
-	/* Each text that is to be passed on gets the next number. 0: it has come from another coordinator. */
+	/* Each text that is to be replicated gets the next version. 0: it came from another coordinator. */
 	int64_t first_version, version;
 	bool ours;    /* the alert is in this run, and its commit is under way */
-	bool checked; /* the store was queried for it in this turn */
+	bool checked; /* the store was queried for it in this pass */
 	UT_hash_handle hh;
 };
 
 /* Another coordinator. */
 struct peer {
 	struct alert_snapshots *snapshots;
-	char address[RUNS_ADDRESS_SIZE]; /* "": the place is free */
+	char address[RUNS_ADDRESS_SIZE]; /* "": this entry is unused */
 	struct partner *partner;
 	struct snapshot_link *link; /* NULL: nothing is being sent */
 	int64_t version,
-		sent_version; /* it has all snapshots up to the first; the link has the second */
-	bool failed;          /* the last attempt has */
+		sent_version; /* the newest version that the peer has, and the newest being sent */
+	bool failed;          /* the last attempt failed */
 	int64_t sent_at_ms;
 	int64_t retry_at_ms;
 };
@@ -48,7 +48,7 @@ struct peer {
 struct alert_snapshots {
 	struct coordinator *c;
 	char *folder;
-	struct snapshot *all; /* those with a version are in its order */
+	struct snapshot *all; /* those with a version are in ascending order of it */
 	size_t size_bytes;
 	int64_t version;
 	struct peer peer[LEASE_RUNS_MAX];
@@ -65,7 +65,7 @@ static struct snapshot *find(const struct alert_snapshots *m, const char *alert)
 	return snapshot;
 }
 
-static void memo_free(struct alert_snapshots *m, struct snapshot *snapshot)
+static void snapshot_free(struct alert_snapshots *m, struct snapshot *snapshot)
 {
 	HASH_DEL(m->all, snapshot);
 	m->size_bytes -= strlen(snapshot->text);
@@ -84,8 +84,9 @@ static bool alert_of(const json_t *document, char alert[ID_TEXT_SIZE])
 	return true;
 }
 
-/* Keeps DOCUMENT in memory, behind all others. NULL: it is no snapshot, or there is no room. */
-static struct snapshot *keep(struct alert_snapshots *m, const json_t *document, bool *changed)
+/* Stores DOCUMENT in memory, at the end of the list. NULL: it is not a snapshot, or exceeds a size limit. */
+static struct snapshot *cache_snapshot(
+	struct alert_snapshots *m, const json_t *document, bool *changed)
 {
 	char alert[ID_TEXT_SIZE],
 		*text = alert_of(document, alert) ? dump_json(document, JSON_COMPACT) : NULL;
@@ -96,7 +97,8 @@ static struct snapshot *keep(struct alert_snapshots *m, const json_t *document, 
 		free(text);
 		return snapshot;
 	}
-	if (!text || strlen(text) > TEXT_MAX_BYTES || m->size_bytes + strlen(text) > ROOM_BYTES) {
+	if (!text || strlen(text) > TEXT_MAX_BYTES ||
+		m->size_bytes + strlen(text) > TOTAL_MAX_BYTES) {
 		if (log_ratelimit("memo.refused", 60000) >= 0)
 			log_error("memo.refused error=\"%s\"",
 				text ? "no room" : "no id of an alert");
@@ -189,7 +191,7 @@ static void peer_clear(struct peer *p)
 }
 
 /* Names are resolved ahead of need, since the name servers may fail together with the database. */
-static void follow_members(struct alert_snapshots *m)
+static void update_peers(struct alert_snapshots *m)
 {
 	struct members members;
 
@@ -209,7 +211,7 @@ static void follow_members(struct alert_snapshots *m)
 	}
 }
 
-bool alert_snapshots_take_line(struct alert_snapshots *m, const char *line, size_t size_bytes)
+bool alert_snapshots_receive_line(struct alert_snapshots *m, const char *line, size_t size_bytes)
 {
 	json_t *list = json_loadb(line, size_bytes, 0, NULL), *document;
 	bool accepted = json_is_array(list), changed;
@@ -220,7 +222,7 @@ bool alert_snapshots_take_line(struct alert_snapshots *m, const char *line, size
 		const struct snapshot *snapshot = alert_of(document, alert) ? find(m, alert) : NULL;
 		if (snapshot && snapshot->ours)
 			continue;
-		snapshot = keep(m, document, &changed);
+		snapshot = cache_snapshot(m, document, &changed);
 		if (changed)
 			alert_snapshot_file_write(m->folder, snapshot->alert, snapshot->text);
 		accepted = accepted && snapshot;
@@ -240,7 +242,7 @@ static void stored_cb(void *arg, enum store_error error, const json_t *list)
 	bool done = error == STORE_OK && json_array_size(list) > 0;
 
 	m->querying = NULL;
-	if (error != STORE_OK) { /* the next turn tries again */
+	if (error != STORE_OK) { /* the next pass retries */
 		if (m->starting)
 			loop_stop(m->c->loop);
 		return;
@@ -253,7 +255,7 @@ static void stored_cb(void *arg, enum store_error error, const json_t *list)
 	}
 	if (done) {
 		alert_snapshot_file_remove(m->folder, snapshot->alert);
-		memo_free(m, snapshot);
+		snapshot_free(m, snapshot);
 	}
 	check_next(m);
 }
@@ -291,13 +293,13 @@ void alert_snapshots_adopt(struct alert_snapshots *m)
 	m->starting = false;
 }
 
-static void turn_cb(void *arg)
+static void snapshots_tick_cb(void *arg)
 {
 	struct alert_snapshots *m = arg;
 	const struct coordinator *c = m->c;
 
-	timer_set(&m->turn, TURN_MS);
-	follow_members(m);
+	timer_set(&m->turn, SNAPSHOTS_TICK_MS);
+	update_peers(m);
 	for (int i = 0; i < LEASE_RUNS_MAX; i++)
 		send_to(&m->peer[i]);
 	if (c->verdicts && !m->querying && !c->handing_over && cluster_may_act(c->cluster) &&
@@ -305,12 +307,12 @@ static void turn_cb(void *arg)
 		check_all(m);
 }
 
-/* ---- of this run */
+/* ---- snapshots of this process */
 
 void alert_snapshots_record(struct alert_snapshots *m, json_t *document)
 {
 	bool changed;
-	struct snapshot *snapshot = keep(m, document, &changed);
+	struct snapshot *snapshot = cache_snapshot(m, document, &changed);
 
 	json_decref(document);
 	if (snapshot)
@@ -329,7 +331,7 @@ bool alert_snapshots_have(const struct alert_snapshots *m, const char *alert)
 	return find(m, alert) != NULL;
 }
 
-bool alert_snapshots_are_spread(const struct alert_snapshots *m, const char *alert)
+bool alert_snapshots_are_replicated(const struct alert_snapshots *m, const char *alert)
 {
 	const struct snapshot *snapshot = find(m, alert);
 
@@ -347,7 +349,7 @@ static void load(void *arg, json_t *document)
 {
 	struct alert_snapshots *m = arg;
 	bool changed;
-	struct snapshot *snapshot = keep(m, document, &changed);
+	struct snapshot *snapshot = cache_snapshot(m, document, &changed);
 
 	if (changed)
 		snapshot->version = ++m->version;
@@ -360,14 +362,14 @@ struct alert_snapshots *alert_snapshots_open(struct coordinator *c)
 	m->c = c;
 	m->folder = mem_printf("%s/from-memory", c->conf.state_dir);
 	alert_snapshot_files_each(m->folder, load, m);
-	timer_init(&m->turn, c->loop, turn_cb, m);
+	timer_init(&m->turn, c->loop, snapshots_tick_cb, m);
 	timer_set(&m->turn, 0);
 	return m;
 }
 
 static bool line_cb(void *arg, const char *line, size_t size_bytes)
 {
-	return alert_snapshots_take_line(arg, line, size_bytes);
+	return alert_snapshots_receive_line(arg, line, size_bytes);
 }
 
 void alert_snapshots_listen(struct alert_snapshots *m)
@@ -386,7 +388,7 @@ void alert_snapshots_close(struct alert_snapshots *m)
 	for (int i = 0; i < LEASE_RUNS_MAX; i++)
 		peer_clear(&m->peer[i]);
 	HASH_ITER (hh, m->all, snapshot, next)
-		memo_free(m, snapshot);
+		snapshot_free(m, snapshot);
 	free(m->folder);
 	free(m);
 }

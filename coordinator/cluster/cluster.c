@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The lock protects `news`, `members`, `heir`, `settings`, `profiles` and `stopping`. What is atomic is read by both threads. All else belongs to the thread of the beats, or, from
- * `told` on, to the loop.
+ * The lock protects `news`, `members`, `heir`, `settings`, `profiles` and `stopping`. Both
+ * threads read the atomic members. The rest belongs to the beat thread, or, from `turn` on, to
+ * the loop.
  */
 #include "coordinator/cluster/cluster.h"
 
@@ -27,17 +28,17 @@
 #include <string.h>
 #include <unistd.h>
 
-#define TURN_MS     250  /* the loop says that it turns more often than there are beats */
-#define MOMENT_MS   300  /* enough for a turn */
-#define END_MS      1500 /* the thread gets so long for its last call */
-#define FILES_BEATS 4    /* the files are looked at with each fourth beat */
+#define LOOP_REPORT_MS  250  /* the loop reports that it is alive more often than beats are sent */
+#define LOOP_WAIT_MS    300  /* enough for the loop to report once */
+#define JOIN_TIMEOUT_MS 1500 /* how long the thread may take to finish at shutdown */
+#define FILES_BEATS     4    /* the shared files are synchronized at every fourth beat */
 
-/* What the thread tells the loop. */
+/* The state that the beat thread reports to the loop. */
 struct news {
-	/* where the coordinator that works is reached; "": this one works, or nobody */
+	/* the address of the active coordinator; "": it is this one, or there is none */
 	char address[RUNS_ADDRESS_SIZE];
-	char trouble[WHY_SIZE]; /* why there is no answer; "": there is one */
-	int door_keys;          /* how often they have come from the database */
+	char error[WHY_SIZE]; /* why the database does not respond; "": it does */
+	int door_keys;        /* how often they were loaded from the database */
 };
 
 struct cluster {
@@ -48,26 +49,26 @@ struct cluster {
 	struct runs_answer answer;
 	struct shared_files files;
 	int door_keys, beats;
-	int64_t answered_after_ms; /* how long the database took for the last beat */
+	int64_t beat_latency_ms; /* how long the database took for the last beat */
 	char *folder, secret[RUNS_SECRET_SIZE];
 	pthread_t thread;
 	pthread_mutex_t lock;
 	pthread_cond_t stop;
 	bool stopping;
-	bool soon; /* the next beat follows at once, since it shows the success of a move */
+	bool beat_at_once; /* send the next beat at once, to confirm a change of the slots' owner */
 	struct news news;
 	struct members members;
-	/* the coordinator that would get the work; "": there is none */
+	/* the coordinator that would take over; "": there is none */
 	char heir[RUNS_ADDRESS_SIZE];
 	char *settings, *profiles; /* JSON texts, see profiles.h; the latter may be NULL */
 	atomic_bool works;
 	atomic_int others;
 	atomic_llong valid_until_ms, answered_at_ms, keys_stored_at_ms;
-	atomic_llong turned_at_ms; /* the loop's last turn; 0: nobody watches it */
-	/* the loop's */
+	atomic_llong loop_alive_at_ms; /* when the loop last reported; 0: it is not watched */
+	/* owned by the loop */
 	struct timer turn;
-	struct news told;
-	bool told_works;
+	struct news applied;
+	bool applied_active;
 	struct loop_waker *waker;
 	void (*changed)(void *arg);
 	void *arg;
@@ -75,7 +76,7 @@ struct cluster {
 
 /* ---- in the loop */
 
-static void tell(void *cluster)
+static void apply_news_cb(void *cluster)
 {
 	struct cluster *m = cluster;
 	bool works = atomic_load(&m->works), moved;
@@ -84,30 +85,29 @@ static void tell(void *cluster)
 	pthread_mutex_lock(&m->lock);
 	news = m->news;
 	pthread_mutex_unlock(&m->lock);
-	moved = strcmp(news.address, m->told.address) != 0 || works != m->told_works ||
-		news.door_keys != m->told.door_keys;
-	if (works && !m->told_works)
+	moved = strcmp(news.address, m->applied.address) != 0 || works != m->applied_active ||
+		news.door_keys != m->applied.door_keys;
+	if (works && !m->applied_active)
 		log_info("cluster.takes_over others=%d", cluster_others(m));
-	else if (strcmp(news.address, m->told.address) != 0 && news.address[0])
+	else if (strcmp(news.address, m->applied.address) != 0 && news.address[0])
 		log_info("cluster.stands_by working=%s", log_quote(news.address));
-	if (news.trouble[0] && !m->told.trouble[0])
-		log_warning("cluster.no_answer error=%s", log_quote(news.trouble));
-	else if (!news.trouble[0] && m->told.trouble[0])
+	if (news.error[0] && !m->applied.error[0])
+		log_warning("cluster.no_answer error=%s", log_quote(news.error));
+	else if (!news.error[0] && m->applied.error[0])
 		log_info("cluster.answered");
-	m->told = news;
-	m->told_works = works;
+	m->applied = news;
+	m->applied_active = works;
 	if (moved && m->changed)
 		m->changed(m->arg);
 }
 
-/* ---- in the thread of the beats */
+/* ---- in the beat thread */
 
 static void set_news(struct cluster *m, const struct news *news)
 {
 	pthread_mutex_lock(&m->lock);
 	bool same = strcmp(news->address, m->news.address) == 0 &&
-		    news->door_keys == m->news.door_keys &&
-		    !news->trouble[0] == !m->news.trouble[0];
+		    news->door_keys == m->news.door_keys && !news->error[0] == !m->news.error[0];
 	m->news = *news;
 	pthread_mutex_unlock(&m->lock);
 	if (!same)
@@ -119,8 +119,8 @@ static bool is_mine(const struct cluster *m, const struct id *boot)
 	return id_equal(boot, &m->lease.boot);
 }
 
-/* The run BOOT among those that have answered; -1: it is not there. */
-static int place_of(const struct runs_answer *answer, const struct id *boot)
+/* The index of the run BOOT in ANSWER; -1: it is not there. */
+static int index_of_run(const struct runs_answer *answer, const struct id *boot)
 {
 	for (int i = 0; i < answer->table.n_runs; i++)
 		if (id_equal(&answer->table.run[i].boot, boot))
@@ -134,21 +134,21 @@ static void set_members(struct cluster *m, int64_t now_ms)
 	struct members members;
 	const char *heir = "";
 
-	members_take(&members, &m->answer, &m->lease, now_ms);
+	members_from_response(&members, &m->answer, &m->lease, now_ms);
 	if (lease_hand_over(&m->lease, &m->answer.table, now_ms, &moves))
-		heir = m->answer.facts[place_of(&m->answer, &moves.to)].address;
+		heir = m->answer.facts[index_of_run(&m->answer, &moves.to)].address;
 	pthread_mutex_lock(&m->lock);
 	m->members = members;
 	snprintf(m->heir, sizeof(m->heir), "%s", heir);
 	pthread_mutex_unlock(&m->lock);
 }
 
-/* Who works: the owner of the first slot, since all of them are with one coordinator. */
-static void tell_answer(struct cluster *m)
+/* The active coordinator is the owner of the first slot, since one coordinator owns all slots. */
+static void publish_response(struct cluster *m)
 {
 	const struct lease_table *t = &m->answer.table;
 	struct news news = {.door_keys = m->door_keys};
-	int owner = place_of(&m->answer, &t->slot[0].owner);
+	int owner = index_of_run(&m->answer, &t->slot[0].owner);
 
 	atomic_store(&m->others, t->n_runs - 1);
 	if (owner >= 0 && !is_mine(m, &t->slot[0].owner))
@@ -162,11 +162,11 @@ static const char *obstacle(const struct cluster *m, char words[RUNS_OBSTACLE_SI
 {
 	if (atomic_load(&m->works))
 		return NULL;
-	if (m->answered_after_ms > lease_rules_standard.timely_beat_ms)
+	if (m->beat_latency_ms > lease_rules_standard.timely_beat_ms)
 		snprintf(words, RUNS_OBSTACLE_SIZE,
 			"the database responds to it only after %" PRId64 " ms",
-			m->answered_after_ms);
-	else if (!shared_files_are_there(&m->files))
+			m->beat_latency_ms);
+	else if (!shared_files_are_loaded(&m->files))
 		snprintf(words, RUNS_OBSTACLE_SIZE,
 			"it has not received the keys of the door yet, which the active coordinator stores in the database");
 	else
@@ -186,8 +186,8 @@ static int join(struct cluster *m, char why[WHY_SIZE])
 	return 0;
 }
 
-/* The row of this run is gone. */
-static void begin_anew(struct cluster *m)
+/* Handles the removal of this run's row: the active coordinator exits, and a standby rejoins. */
+static void handle_eviction(struct cluster *m)
 {
 	if (atomic_load(&m->works))
 		postgres_end_replaced();
@@ -195,30 +195,30 @@ static void begin_anew(struct cluster *m)
 	m->runs = NULL;
 }
 
-/* The next answer says whether this run works now. */
-static void carry_out(struct cluster *m)
+/* Applies the lease's decision. The response to the next beat shows whether this run has become active. */
+static void apply_lease_decision(struct cluster *m)
 {
 	struct lease_moves moves;
 	char why[WHY_SIZE];
 
 	if (lease_decide(&m->lease, &m->answer.table, clock_boot_ms(), &moves) &&
 		runs_move(m->runs, &moves, why) == 0 && moves.n_slots > 0)
-		m->soon = true;
+		m->beat_at_once = true;
 }
 
-/* Whoever takes over looks at the database once more before it is the one whose files count. */
-static void follow_files(struct cluster *m, bool works)
+/* A standby loads the shared files, and the active coordinator stores them. At a takeover they are loaded once more first. */
+static void sync_shared_files(struct cluster *m, bool works)
 {
 	int64_t now_ms = clock_now_ms();
 
 	if (!works)
-		m->door_keys += shared_files_take(&m->files, m->runs);
-	else if (shared_files_give(&m->files, m->runs))
+		m->door_keys += shared_files_download(&m->files, m->runs);
+	else if (shared_files_upload(&m->files, m->runs))
 		atomic_store(&m->keys_stored_at_ms, now_ms);
 }
 
-/* If this run has worked and is not the owner, a failover of the database has forgotten that it took over. */
-static void follow_owner(struct cluster *m, bool owner)
+/* If this run was active and is not the owner, a failover of the database has lost its takeover. */
+static void update_role(struct cluster *m, bool owner)
 {
 	bool works = atomic_load(&m->works);
 
@@ -227,7 +227,7 @@ static void follow_owner(struct cluster *m, bool owner)
 	/* The door of a new installation makes its keys after the takeover. Without them a successor would lock the probes out. */
 	if (works != owner || m->beats++ % FILES_BEATS == 0 ||
 		(works && atomic_load(&m->keys_stored_at_ms) == 0))
-		follow_files(m, works);
+		sync_shared_files(m, works);
 	if (works == owner)
 		return;
 	atomic_store(&m->works, true);
@@ -255,43 +255,44 @@ static void beat(struct cluster *m)
 	struct news news = {.door_keys = m->door_keys};
 	char words[RUNS_OBSTACLE_SIZE];
 
-	if ((!m->runs && join(m, news.trouble) == -1) ||
+	if ((!m->runs && join(m, news.error) == -1) ||
 		runs_beat(m->runs, lease_may_increment(&m->lease), obstacle(m, words), &m->answer,
-			news.trouble) == -1) {
+			news.error) == -1) {
 		lease_forget_observations(&m->lease);
 		set_news(m, &news);
 		return;
 	}
 	now_ms = clock_boot_ms();
-	m->answered_after_ms = now_ms - sent_ms;
+	m->beat_latency_ms = now_ms - sent_ms;
 	if (!lease_record_beat(&m->lease, &m->answer.table, sent_ms, now_ms)) {
-		begin_anew(m);
+		handle_eviction(m);
 		return;
 	}
 	atomic_store(&m->valid_until_ms, m->lease.valid_until_ms);
 	atomic_store(&m->answered_at_ms, sent_ms);
-	follow_owner(m, is_mine(m, &m->answer.table.slot[0].owner));
-	tell_answer(m);
-	carry_out(m);
+	update_role(m, is_mine(m, &m->answer.table.slot[0].owner));
+	publish_response(m);
+	apply_lease_decision(m);
 	/* Warnings must not delay a takeover, nor the beats of a slow database. */
-	if (!m->soon && m->beats % FILES_BEATS == 0 &&
+	if (!m->beat_at_once && m->beats % FILES_BEATS == 0 &&
 		clock_boot_ms() - sent_ms < lease_rules_standard.beat_ms)
 		exchange_profiles(m);
 }
 
-/* Before the loop is watched, it counts as one that turns. */
-static bool sees_loop(struct cluster *m)
+/* Until the loop is watched, it counts as responsive. */
+static bool is_loop_responsive(struct cluster *m)
 {
-	int64_t turned_at_ms = atomic_load(&m->turned_at_ms), now_ms = clock_boot_ms();
+	int64_t loop_alive_at_ms = atomic_load(&m->loop_alive_at_ms), now_ms = clock_boot_ms();
 
-	return lease_check_main_loop(&m->lease, turned_at_ms ? turned_at_ms : now_ms, now_ms);
+	return lease_check_main_loop(
+		&m->lease, loop_alive_at_ms ? loop_alive_at_ms : now_ms, now_ms);
 }
 
 /*
- * The loop decides nothing any more, and will not end this program either. Its sockets have to close, too, or else probes would wait for
- * answers here.
+ * A hung loop makes no decisions, and cannot end the process. The process exits so that its
+ * sockets close, too; otherwise probes would wait for responses here.
  */
-static void end_if_hung(struct cluster *m)
+static void exit_if_hung(struct cluster *m)
 {
 	if (!lease_is_loop_hung(&m->lease) || !m->runs || atomic_load(&m->others) == 0 ||
 		!cluster_may_act(m))
@@ -310,16 +311,16 @@ static void *run(void *cluster)
 	pthread_mutex_lock(&m->lock);
 	while (!m->stopping) {
 		int64_t next_at_ms = clock_now_ms() + lease_rules_standard.beat_ms;
-		m->soon = false;
+		m->beat_at_once = false;
 		pthread_mutex_unlock(&m->lock);
-		if (sees_loop(m)) {
-			end_if_hung(m);
+		if (is_loop_responsive(m)) {
+			exit_if_hung(m);
 			beat(m);
 		} else {
-			next_at_ms = clock_now_ms() + MOMENT_MS;
+			next_at_ms = clock_now_ms() + LOOP_WAIT_MS;
 		}
 		pthread_mutex_lock(&m->lock);
-		if (m->soon)
+		if (m->beat_at_once)
 			continue;
 		while (!m->stopping && clock_now_ms() < next_at_ms)
 			store_cond_wait_until(&m->stop, &m->lock, next_at_ms);
@@ -371,7 +372,7 @@ int cluster_start(struct cluster **out, const struct cluster_setup *setup)
 	m->files.folder = m->folder = mem_strdup(setup->folder);
 	m->changed = setup->changed;
 	m->arg = setup->arg;
-	m->waker = loop_waker_new(setup->loop, tell, m);
+	m->waker = loop_waker_new(setup->loop, apply_news_cb, m);
 	pthread_mutex_init(&m->lock, NULL);
 	store_cond_init(&m->stop);
 	cluster_set_settings(m, setup->conf);
@@ -386,24 +387,24 @@ int cluster_start(struct cluster **out, const struct cluster_setup *setup)
 	return 0;
 }
 
-static void turn_cb(void *cluster)
+static void loop_alive_cb(void *cluster)
 {
 	struct cluster *m = cluster;
 
-	atomic_store(&m->turned_at_ms, clock_boot_ms());
-	timer_set(&m->turn, TURN_MS);
+	atomic_store(&m->loop_alive_at_ms, clock_boot_ms());
+	timer_set(&m->turn, LOOP_REPORT_MS);
 }
 
 void cluster_watch_loop(struct cluster *m, struct loop *loop)
 {
-	timer_init(&m->turn, loop, turn_cb, m);
+	timer_init(&m->turn, loop, loop_alive_cb, m);
 	timer_set(&m->turn, 0);
 }
 
 void cluster_unwatch_loop(struct cluster *m)
 {
 	timer_clear(&m->turn);
-	atomic_store(&m->turned_at_ms, 0);
+	atomic_store(&m->loop_alive_at_ms, 0);
 }
 
 void cluster_forget(struct cluster *m)
@@ -411,10 +412,10 @@ void cluster_forget(struct cluster *m)
 	m->changed = NULL;
 }
 
-/* Whether the thread has ended. One that waits for a database that does not answer is left alone with M: the program is about to end. */
+/* Returns whether the thread has ended. If it is blocked on the database, it is detached and keeps M, since the process is about to exit. */
 static bool end_thread(struct cluster *m)
 {
-	int64_t until_ms = clock_now_ms() + END_MS;
+	int64_t until_ms = clock_now_ms() + JOIN_TIMEOUT_MS;
 	const struct timespec until = {until_ms / 1000, until_ms % 1000 * 1000000};
 
 	pthread_mutex_lock(&m->lock);
@@ -446,15 +447,15 @@ void cluster_hand_over(struct cluster *m)
 	if (m->runs && lease_hand_over(&m->lease, &m->answer.table, clock_boot_ms(), &moves) &&
 		runs_move(m->runs, &moves, why) == 0)
 		log_info("cluster.handed_over to=%s",
-			log_quote(m->answer.facts[place_of(&m->answer, &moves.to)].address));
+			log_quote(m->answer.facts[index_of_run(&m->answer, &moves.to)].address));
 	else
 		log_warning("cluster.not_handed_over error=%s", log_quote_long(why));
 	cluster_free(m);
 }
 
-/* ---- for others */
+/* ---- accessors */
 
-bool cluster_works(const struct cluster *m)
+bool cluster_is_active(const struct cluster *m)
 {
 	return atomic_load(&m->works);
 }
@@ -471,22 +472,22 @@ bool cluster_may_act(const struct cluster *m)
 
 bool cluster_has_database(const struct cluster *m)
 {
-	return !m->told.trouble[0];
+	return !m->applied.error[0];
 }
 
-int64_t cluster_answered_at_ms(const struct cluster *m)
+int64_t cluster_acknowledged_at_ms(const struct cluster *m)
 {
 	return atomic_load(&m->answered_at_ms);
 }
 
-const char *cluster_working_address(const struct cluster *m)
+const char *cluster_active_address(const struct cluster *m)
 {
-	return m->told.address;
+	return m->applied.address;
 }
 
 int cluster_door_keys(const struct cluster *m)
 {
-	return m->told.door_keys;
+	return m->applied.door_keys;
 }
 
 int64_t cluster_keys_stored_at_ms(const struct cluster *m)
@@ -538,7 +539,7 @@ json_t *cluster_warnings(struct cluster *m, const struct coordinator_conf *conf)
 }
 
 /* Writes why none of the others can take over. */
-static void say_obstacles(const struct members *members, char why[CLUSTER_WHY_SIZE])
+static void format_obstacles(const struct members *members, char why[CLUSTER_WHY_SIZE])
 {
 	size_t n = (size_t)snprintf(why, CLUSTER_WHY_SIZE, "there is no standby");
 
@@ -551,12 +552,13 @@ static void say_obstacles(const struct members *members, char why[CLUSTER_WHY_SI
 	}
 }
 
-bool cluster_heir(struct cluster *m, char address[RUNS_ADDRESS_SIZE], char why[CLUSTER_WHY_SIZE])
+bool cluster_successor(
+	struct cluster *m, char address[RUNS_ADDRESS_SIZE], char why[CLUSTER_WHY_SIZE])
 {
 	pthread_mutex_lock(&m->lock);
 	memcpy(address, m->heir, RUNS_ADDRESS_SIZE);
 	if (!address[0])
-		say_obstacles(&m->members, why);
+		format_obstacles(&m->members, why);
 	pthread_mutex_unlock(&m->lock);
 	return address[0] != '\0';
 }

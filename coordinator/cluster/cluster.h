@@ -42,7 +42,7 @@ void cluster_watch_loop(struct cluster *m, struct loop *loop);
 void cluster_unwatch_loop(struct cluster *m);
 /* Lets another coordinator take over at once. M may be NULL. */
 void cluster_stop(struct cluster *m);
-/* Like cluster_stop(), but hands over to the coordinator that cluster_heir() has named. So this one cannot
+/* Like cluster_stop(), but hands over to the coordinator that cluster_successor() has named. So this one cannot
  * become active again if it restarts at once. */
 void cluster_hand_over(struct cluster *m);
 
@@ -54,18 +54,19 @@ void cluster_set_settings(struct cluster *m, const struct coordinator_conf *conf
 json_t *cluster_warnings(struct cluster *m, const struct coordinator_conf *conf);
 /* Gets the address of the coordinator that would take over from this one. Returns false, with the reason
  * in WHY, if there is none. */
-bool cluster_heir(struct cluster *m, char address[RUNS_ADDRESS_SIZE], char why[CLUSTER_WHY_SIZE]);
+bool cluster_successor(
+	struct cluster *m, char address[RUNS_ADDRESS_SIZE], char why[CLUSTER_WHY_SIZE]);
 
 /* Whether this coordinator has become active. Once true, it stays true until the process exits. */
-bool cluster_works(const struct cluster *m);
-/* The parameters for opening the store; available once cluster_works() is true. */
+bool cluster_is_active(const struct cluster *m);
+/* The parameters for opening the store; available once cluster_is_active() is true. */
 const struct store_run *cluster_run(const struct cluster *m);
 /* Whether this coordinator may act now: its lease is valid. Can be called from any thread. */
 bool cluster_may_act(const struct cluster *m);
 /* Whether the database responded to the last beat. Call it in the loop's thread. */
 bool cluster_has_database(const struct cluster *m);
 /* The send time, on clock_boot_ms(), of the last beat that the database has acknowledged. */
-int64_t cluster_answered_at_ms(const struct cluster *m);
+int64_t cluster_acknowledged_at_ms(const struct cluster *m);
 /* How many other coordinators are there, and would take over. */
 int cluster_others(const struct cluster *m);
 /* How often the door's keys have been loaded from the database; 0: never, so the door cannot be opened. */
@@ -76,6 +77,6 @@ int64_t cluster_keys_stored_at_ms(const struct cluster *m);
 const char *cluster_secret(const struct cluster *m);
 /* The address of the active coordinator, borrowed until the next callback; "": it is unknown, or is this
  * one. */
-const char *cluster_working_address(const struct cluster *m);
+const char *cluster_active_address(const struct cluster *m);
 
 #endif

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/cluster/members.h"
 
-/* When RUN began to work; 0: it stands by. */
-static int64_t works_since(const struct runs_answer *answer, const struct id *run)
+/* When RUN became active; 0: it is a standby. */
+static int64_t active_since(const struct runs_answer *answer, const struct id *run)
 {
 	for (int i = 0; i < LEASE_SLOTS; i++)
 		if (id_equal(&answer->table.slot[i].owner, run))
@@ -18,19 +18,19 @@ static int64_t heard_at_ms(const struct lease *l, const struct id *run, int64_t 
 	return now_ms; /* this run itself */
 }
 
-void members_take(struct members *out, const struct runs_answer *answer, const struct lease *l,
-	int64_t now_ms)
+void members_from_response(struct members *out, const struct runs_answer *answer,
+	const struct lease *l, int64_t now_ms)
 {
 	out->n = answer->table.n_runs;
 	for (int i = 0; i < out->n; i++) {
 		const struct id *run = &answer->table.run[i].boot;
 		struct member_facts *m = &out->one[i];
-		int64_t works_since_ms = works_since(answer, run);
+		int64_t active_since_ms = active_since(answer, run);
 		*m = (struct member_facts){.run = answer->facts[i],
-			.works = works_since_ms != 0,
+			.works = active_since_ms != 0,
 			.heard_at_ms = heard_at_ms(l, run, now_ms)};
 		if (m->works)
-			m->run.since_wall_ms = works_since_ms;
+			m->run.since_wall_ms = active_since_ms;
 		if (!id_equal(run, &l->boot) && !lease_is_responsive(l, run, now_ms))
 			m->silent_ms = now_ms - m->heard_at_ms;
 	}

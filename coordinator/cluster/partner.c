@@ -11,31 +11,31 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define AGAIN_MS 5000 /* between two lookups of one name */
+#define LOOKUP_RETRY_MS 5000 /* between two lookups of one name */
 
 struct partner {
 	struct loop *loop;
 	char *wanted; /* "": nobody */
-	struct timer again;
-	/* The look-up that is under way; NULL: none. What follows belongs to its thread meanwhile. */
+	struct timer retry;
+	/* The running lookup; NULL: none. Its thread owns the next two members meanwhile. */
 	struct thread_task *thread;
-	char *asked;
+	char *lookup_name;
 	struct addrinfo *found; /* NULL: nothing was found */
-	/* The addresses of `known`, valid while this is what is wanted. */
+	/* The resolved addresses of `known`, valid while that equals `wanted`. */
 	char *known;
 	struct addrinfo *addresses;
 	const struct addrinfo *current; /* the one of them that connections use */
 	int64_t chosen_at_ms;
-	bool is_doubted; /* a connection has failed, so the name is resolved again */
-	int64_t asked_at_ms;
+	bool needs_lookup; /* a connection has failed, so the name is resolved again */
+	int64_t lookup_at_ms;
 };
 
-/* In a thread of its own. */
+/* Runs in its own thread. */
 static void look_up(void *partner)
 {
 	struct partner *p = partner;
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
-	const struct url url = url_split(p->asked);
+	const struct url url = url_split(p->lookup_name);
 	char *host = mem_strndup(url.host.at, url.host.n);
 
 	if (getaddrinfo(host, url.port.at, &hints, &p->found) != 0)
@@ -43,7 +43,7 @@ static void look_up(void *partner)
 	free(host);
 }
 
-static void begin(void *partner);
+static void start_lookup(void *partner);
 
 /* The entry of LIST with the address of ONE, which may be NULL; otherwise the first. */
 static const struct addrinfo *find_address(const struct addrinfo *list, const struct addrinfo *one)
@@ -61,30 +61,30 @@ static void on_looked_up(void *partner)
 
 	p->thread = NULL;
 	if (p->found) {
-		mem_set(&p->known, p->asked);
+		mem_set(&p->known, p->lookup_name);
 		p->current = find_address(p->found, p->current);
 		if (p->addresses)
 			freeaddrinfo(p->addresses);
 		p->addresses = p->found;
 		p->found = NULL;
-		p->is_doubted = false;
+		p->needs_lookup = false;
 		p->chosen_at_ms = clock_now_ms();
 	} else {
-		timer_set(&p->again, AGAIN_MS);
+		timer_set(&p->retry, LOOKUP_RETRY_MS);
 	}
-	if (strcmp(p->asked, p->wanted) != 0)
-		begin(p);
+	if (strcmp(p->lookup_name, p->wanted) != 0)
+		start_lookup(p);
 }
 
-static void begin(void *partner)
+static void start_lookup(void *partner)
 {
 	struct partner *p = partner;
 
 	if (p->thread || !p->wanted[0] ||
-		(p->known && strcmp(p->known, p->wanted) == 0 && !p->is_doubted))
+		(p->known && strcmp(p->known, p->wanted) == 0 && !p->needs_lookup))
 		return;
-	p->asked_at_ms = clock_now_ms();
-	mem_set(&p->asked, p->wanted);
+	p->lookup_at_ms = clock_now_ms();
+	mem_set(&p->lookup_name, p->wanted);
 	p->thread = thread_task_start(p->loop, look_up, on_looked_up, p);
 }
 
@@ -94,7 +94,7 @@ struct partner *partner_new(struct loop *loop)
 
 	p->loop = loop;
 	p->wanted = mem_strdup("");
-	timer_init(&p->again, loop, begin, p);
+	timer_init(&p->retry, loop, start_lookup, p);
 	return p;
 }
 
@@ -102,13 +102,13 @@ void partner_free(struct partner *p)
 {
 	if (p->thread)
 		thread_task_join(p->thread);
-	timer_clear(&p->again);
+	timer_clear(&p->retry);
 	if (p->found)
 		freeaddrinfo(p->found);
 	if (p->addresses)
 		freeaddrinfo(p->addresses);
 	free(p->wanted);
-	free(p->asked);
+	free(p->lookup_name);
 	free(p->known);
 	free(p);
 }
@@ -116,7 +116,7 @@ void partner_free(struct partner *p)
 void partner_set(struct partner *p, const char *address)
 {
 	mem_set(&p->wanted, address);
-	begin(p);
+	start_lookup(p);
 }
 
 bool partner_find(void *partner, struct sockaddr_storage *out, socklen_t *size_bytes)
@@ -134,11 +134,11 @@ void partner_failed(void *partner, int64_t found_at_ms)
 {
 	struct partner *p = partner;
 
-	/* Several connections fail at one address, and must not skip the next one. */
+	/* When several connections fail at one address, only the first advances to the next. */
 	if (!p->current || found_at_ms < p->chosen_at_ms)
 		return;
 	p->current = p->current->ai_next ? p->current->ai_next : p->addresses;
 	p->chosen_at_ms = clock_now_ms();
-	p->is_doubted = true;
-	timer_set(&p->again, max_i64(p->asked_at_ms + AGAIN_MS - clock_now_ms(), 0));
+	p->needs_lookup = true;
+	timer_set(&p->retry, max_i64(p->lookup_at_ms + LOOKUP_RETRY_MS - clock_now_ms(), 0));
 }

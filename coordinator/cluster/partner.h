@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Looks up the address of the coordinator that works, without holding up the loop. */
+/* Resolves the address of another coordinator without blocking the loop. */
 #ifndef QUORATE_PARTNER_H
 #define QUORATE_PARTNER_H
 
@@ -10,9 +10,9 @@
 struct partner;
 struct partner *partner_new(struct loop *loop);
 void partner_free(struct partner *p);
-/* From now on ADDRESS, "HOST:PORT" or "[IPV6]:PORT", is wanted; "": nobody works. */
+/* Sets the ADDRESS to resolve, "HOST:PORT" or "[IPV6]:PORT"; "": none. */
 void partner_set(struct partner *p, const char *address);
-/* False: nobody works, or the name is not known yet. */
+/* Returns false if no address is set, or its name is not resolved yet. */
 bool partner_find(void *partner, struct sockaddr_storage *out, socklen_t *size_bytes);
 /* The address that partner_find() returned at FOUND_AT_MS has failed. It returns the name's next address from now on. */
 void partner_failed(void *partner, int64_t found_at_ms);

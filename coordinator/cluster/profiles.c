@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-/* A smaller change of the clock's offset may be only the time of a query. */
+/* A smaller change of the clock's offset may be only query latency. */
 #define CLOCK_STEP_MS 3000
 
 /* A profile outlasts its run, and an older version at the same address does not replace it. */

@@ -15,7 +15,7 @@
 /* The only list whose order matters: its first match applies. */
 #define ORDERED_KEY "single_sign_on.groups"
 
-/* Addresses of the host, its paths and its way to the database may differ. */
+/* The keys to compare. A host's own addresses, paths and database connection may differ. */
 static const char *const shared_keys[] = {"url", "door.addresses", "heartbeats", "wake_after",
 	"regional_delay", "without_database", "receivers.allow", "receivers.ports", "quotas",
 	"per_target", "retention_days", "results_gib", "single_sign_on.issuer",

@@ -15,10 +15,10 @@
 static const char *const names[SHARED_FILES] = {"door.key", "door.next.key", "acme.json"};
 #define REQUIRED_FILES 2
 
-static void replace(struct shared_files *f, int i, char *take)
+static void replace(struct shared_files *f, int i, char *owned_text)
 {
 	mem_free_secret(f->text[i]);
-	f->text[i] = take;
+	f->text[i] = owned_text;
 }
 
 void shared_files_clear(struct shared_files *f)
@@ -43,7 +43,7 @@ static bool same(const char *a, const char *b)
 	return a && b && strcmp(a, b) == 0;
 }
 
-bool shared_files_give(struct shared_files *f, struct runs *runs)
+bool shared_files_upload(struct shared_files *f, struct runs *runs)
 {
 	bool complete = true;
 
@@ -63,7 +63,7 @@ bool shared_files_give(struct shared_files *f, struct runs *runs)
 	return complete;
 }
 
-static bool take_one(struct shared_files *f, int i, char *text)
+static bool write_local_copy(struct shared_files *f, int i, char *text)
 {
 	char *path = mem_printf("%s/%s", f->folder, names[i]), *own = read_file(path);
 	bool written = same(own, text) || file_replace_text(path, text, 0600, 0) == 0;
@@ -77,13 +77,13 @@ static bool take_one(struct shared_files *f, int i, char *text)
 	return written;
 }
 
-bool shared_files_take(struct shared_files *f, struct runs *runs)
+bool shared_files_download(struct shared_files *f, struct runs *runs)
 {
 	bool changed = false;
 
 	for (int i = 0; i < SHARED_FILES; i++) {
 		char *text = runs_get_file(runs, names[i]);
-		if (text && !same(text, f->text[i]) && take_one(f, i, text))
+		if (text && !same(text, f->text[i]) && write_local_copy(f, i, text))
 			changed = true;
 		else
 			free(text);
@@ -91,7 +91,7 @@ bool shared_files_take(struct shared_files *f, struct runs *runs)
 	return changed;
 }
 
-bool shared_files_are_there(const struct shared_files *f)
+bool shared_files_are_loaded(const struct shared_files *f)
 {
 	return f->text[0] != NULL;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The keys of the door, which all coordinators that share a database have to show: probes know it by them. With
- * ACME, its keys and certificates are among them. The coordinator that works
- * puts its files into the database, encrypted, and the others keep copies. All functions are for the thread of the beats.
+ * The door's keys, which all coordinators of a database must share because probes pin them. With
+ * ACME, its keys and certificates are included. The active coordinator stores its files in the
+ * database, encrypted, and the others keep copies. All functions run in the beat thread.
  */
 #ifndef QUORATE_SHARED_FILES_H
 #define QUORATE_SHARED_FILES_H
@@ -17,10 +17,10 @@ struct shared_files {
 };
 void shared_files_clear(struct shared_files *f);
 /* Puts files that have changed into the database. Returns whether the database has all files now. */
-bool shared_files_give(struct shared_files *f, struct runs *runs);
+bool shared_files_upload(struct shared_files *f, struct runs *runs);
 /* Copies files that have changed in the database. Returns whether there were any. */
-bool shared_files_take(struct shared_files *f, struct runs *runs);
+bool shared_files_download(struct shared_files *f, struct runs *runs);
 /* Whether the files are known, so that a door can be opened with them. */
-bool shared_files_are_there(const struct shared_files *f);
+bool shared_files_are_loaded(const struct shared_files *f);
 
 #endif

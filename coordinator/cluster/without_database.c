@@ -11,14 +11,14 @@
 
 #include <stdlib.h>
 
-#define LOOK_MS 500
-/* For tests, which need not wait for so long: the time after which outages are told. */
+#define DATABASE_CHECK_MS 500
+/* Lets tests shorten the time after which outages are notified from memory. */
 #define TEST_SETTING "QUORATE_TEST_WITHOUT_DATABASE_MS"
 
-/* When the database was last seen to work: its answer to a beat, and none of the commits that have failed since. */
-static int64_t answered_at_ms(struct without_database *w, int64_t now_ms)
+/* When the database last worked: its last response to a beat, or the first of the failing commits if that is earlier. */
+static int64_t database_ok_at_ms(struct without_database *w, int64_t now_ms)
 {
-	int64_t at_ms = now_ms - (clock_boot_ms() - cluster_answered_at_ms(w->c->cluster));
+	int64_t at_ms = now_ms - (clock_boot_ms() - cluster_acknowledged_at_ms(w->c->cluster));
 
 	if (!w->c->store_problem[STORE_PART_STATE])
 		w->commits_fail_since_ms = 0;
@@ -30,7 +30,8 @@ static int64_t answered_at_ms(struct without_database *w, int64_t now_ms)
 }
 
 /* The alert may be older than the failure of the database, and still have a page to send. */
-static void consider(void *arg, const struct id *monitor, const char *alert, enum alert_kind kind)
+static void notify_outage_cb(
+	void *arg, const struct id *monitor, const char *alert, enum alert_kind kind)
 {
 	const struct without_database *w = arg;
 	const struct coordinator *c = w->c;
@@ -46,44 +47,45 @@ static void consider(void *arg, const struct id *monitor, const char *alert, enu
 	/* The snapshot goes first, so that no receiver knows of a case that a failover would lose. */
 	if (confirmed || alert_snapshots_have(w->snapshots, alert))
 		alert_snapshots_record(w->snapshots, alerts_snapshot(c->alerts, monitor));
-	if (confirmed && alert_snapshots_are_spread(w->snapshots, alert))
+	if (confirmed && alert_snapshots_are_replicated(w->snapshots, alert))
 		notify_tell_from_memory(c->notify, alert);
 }
 
-static void note(struct without_database *w, bool tells)
+static void set_notifies_from_memory(struct without_database *w, bool is_on)
 {
 	struct coordinator *c = w->c;
 
-	if (tells == c->tells_from_memory)
+	if (is_on == c->tells_from_memory)
 		return;
-	c->tells_from_memory = tells;
-	if (tells)
+	c->tells_from_memory = is_on;
+	if (is_on)
 		log_warning(
 			"coordinator.without_database detail=\"confirmed outages are notified from memory; all other messages wait\"");
 	else
 		log_info("coordinator.with_database");
 }
 
-static void look(void *arg)
+static void check_database_cb(void *arg)
 {
 	struct without_database *w = arg;
 	struct coordinator *c = w->c;
 	struct fleet_counts fleet;
 	int64_t now_ms = clock_now_ms();
 	struct db_outage_steps steps =
-		db_outage_step(&w->away, &w->rules, answered_at_ms(w, now_ms), now_ms);
+		db_outage_step(&w->away, &w->rules, database_ok_at_ms(w, now_ms), now_ms);
 
-	timer_set(&w->timer, LOOK_MS);
+	timer_set(&w->timer, DATABASE_CHECK_MS);
 	if (steps.ask)
 		fleet_look_around(c->fleet);
-	note(w, steps.tell && c->conf.without_database == WITHOUT_DATABASE_REPORT);
+	set_notifies_from_memory(
+		w, steps.tell && c->conf.without_database == WITHOUT_DATABASE_REPORT);
 	if (!c->tells_from_memory)
 		return;
 	fleet_counts(c->fleet, &fleet);
-	if (fleet.sessions > 0) /* otherwise another coordinator works */
+	if (fleet.sessions > 0) /* otherwise another coordinator is active */
 		notify_tell_from_memory(c->notify, "");
 	w->news = notify_alerts_with_news(c->notify);
-	alerts_each_outage(c->alerts, consider, w);
+	alerts_each_outage(c->alerts, notify_outage_cb, w);
 	json_decref(w->news);
 }
 
@@ -96,9 +98,9 @@ void without_database_start(
 		.c = c, .snapshots = snapshots, .rules = db_outage_rules_standard};
 	if (test && atoi(test) > 0)
 		w->rules.tell_ms = atoi(test);
-	timer_init(&w->timer, c->loop, look, w);
+	timer_init(&w->timer, c->loop, check_database_cb, w);
 	if (c->cluster)
-		timer_set(&w->timer, LOOK_MS);
+		timer_set(&w->timer, DATABASE_CHECK_MS);
 }
 
 void without_database_stop(struct without_database *w)

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * While this coordinator works and the database that it shares does not answer. Votes and verdicts go on, and messages wait, since another
- * coordinator might be sending them. After 40 s, outages are told from memory if the probes show that no other coordinator works; the rules are
- * in core/lease.h. What the store was given meanwhile is committed in its order as soon as the database answers.
+ * What the active coordinator does while the shared database does not respond. Votes and
+ * verdicts continue, and messages wait, since another coordinator might be sending them. After
+ * 40 s, outages are notified from memory if the probes show that no other coordinator is active;
+ * the rules are in core/lease.h. Writes queued meanwhile are committed in order as soon as the
+ * database responds.
  */
 #ifndef QUORATE_WITHOUT_DATABASE_H
 #define QUORATE_WITHOUT_DATABASE_H

@@ -60,7 +60,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 
 	ensure(c.conf.state_dir);
 	struct alert_snapshots *m = alert_snapshots_open(&c);
-	bool accepted = alert_snapshots_take_line(m, (const char *)data, size_bytes);
+	bool accepted = alert_snapshots_receive_line(m, (const char *)data, size_bytes);
 	for (int run = 0; accepted && run < 2; run++) {
 		ensure_kept(m, list);
 		alert_snapshots_close(m);

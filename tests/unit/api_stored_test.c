@@ -166,7 +166,7 @@ static const struct sample samples[] = {
 
 /* ---- a standby, which has the door's keys at once */
 
-bool cluster_heir(struct cluster *m UNUSED, char address[RUNS_ADDRESS_SIZE],
+bool cluster_successor(struct cluster *m UNUSED, char address[RUNS_ADDRESS_SIZE],
 	char why[CLUSTER_WHY_SIZE] UNUSED)
 {
 	snprintf(address, RUNS_ADDRESS_SIZE, "192.0.2.2:7443");
