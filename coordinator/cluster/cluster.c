@@ -46,7 +46,7 @@ struct cluster {
 	char *address;
 	struct lease lease;
 	struct runs *runs;
-	struct runs_answer answer;
+	struct runs_response answer;
 	struct shared_files files;
 	int door_keys, beats;
 	int64_t beat_latency_ms; /* how long the database took for the last beat */
@@ -120,7 +120,7 @@ static bool is_mine(const struct cluster *m, const struct id *boot)
 }
 
 /* The index of the run BOOT in ANSWER; -1: it is not there. */
-static int index_of_run(const struct runs_answer *answer, const struct id *boot)
+static int index_of_run(const struct runs_response *answer, const struct id *boot)
 {
 	for (int i = 0; i < answer->table.n_runs; i++)
 		if (id_equal(&answer->table.run[i].boot, boot))

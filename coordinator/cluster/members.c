@@ -2,7 +2,7 @@
 #include "coordinator/cluster/members.h"
 
 /* When RUN became active; 0: it is a standby. */
-static int64_t active_since(const struct runs_answer *answer, const struct id *run)
+static int64_t active_since(const struct runs_response *answer, const struct id *run)
 {
 	for (int i = 0; i < LEASE_SLOTS; i++)
 		if (id_equal(&answer->table.slot[i].owner, run))
@@ -18,7 +18,7 @@ static int64_t heard_at_ms(const struct lease *l, const struct id *run, int64_t 
 	return now_ms; /* this run itself */
 }
 
-void members_from_response(struct members *out, const struct runs_answer *answer,
+void members_from_response(struct members *out, const struct runs_response *answer,
 	const struct lease *l, int64_t now_ms)
 {
 	out->n = answer->table.n_runs;

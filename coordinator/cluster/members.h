@@ -18,7 +18,7 @@ struct members {
 };
 
 /* Fills OUT with the runs of ANSWER, which L has recorded at NOW_MS. */
-void members_from_response(struct members *out, const struct runs_answer *answer,
+void members_from_response(struct members *out, const struct runs_response *answer,
 	const struct lease *l, int64_t now_ms);
 
 #endif

@@ -84,7 +84,7 @@ static char *describe(const struct write_backlog *b)
 	return NULL;
 }
 
-bool backlog_take_news(struct write_backlog *b, int64_t now_ms, char **sentence)
+bool backlog_update_phase(struct write_backlog *b, int64_t now_ms, char **sentence)
 {
 	enum backlog_phase phase = next_phase(b, now_ms);
 

@@ -30,7 +30,7 @@ struct write_backlog {
 
 /* Measures QUEUE, and condenses it if it is beyond the limit. Returns how many operations were dropped. */
 size_t backlog_limit(struct write_backlog *b, struct write_queue *queue);
-/* Returns whether another phase has begun. *SENTENCE then describes it, and the caller frees it; NULL: all is well again. */
-bool backlog_take_news(struct write_backlog *b, int64_t now_ms, char **sentence);
+/* Updates the phase, and returns whether it has changed. *SENTENCE then describes it, and the caller frees it; it is NULL for BACKLOG_FINE. */
+bool backlog_update_phase(struct write_backlog *b, int64_t now_ms, char **sentence);
 
 #endif

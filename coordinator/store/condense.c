@@ -24,7 +24,11 @@ struct row {
 	const struct op *bundle;       /* the last one of a message */
 	bool is_new;                   /* the batches create this alert or message */
 	bool is_needed;                /* an event or a closing by hand refers to this alert */
-	enum { BEFORE_FIRST, BETWEEN, FROM_LAST } place; /* of the second pass in a ledger */
+	enum {
+		BEFORE_FIRST,
+		BETWEEN,
+		FROM_LAST
+	} place; /* the position of the second pass among a ledger's spans */
 	struct row *older;
 	UT_hash_handle hh;
 };
@@ -33,7 +37,7 @@ struct pass {
 	enum condense_depth depth;
 	struct gap *gap;
 	struct row *by_id, *by_key, *newest;
-	struct op *beat; /* the last one, unless the end of all spans has used it */
+	struct op *beat; /* the last beat; NULL once an OP_SPANS_END depends on it */
 };
 
 /* ---- rows */
@@ -190,7 +194,8 @@ static bool drops_alert(struct pass *p, struct op *op)
 {
 	const struct row *row = row_of(p, TABLE_ALERT, &op->u.alert.id);
 
-	op->u.alert.is_new = row->is_new; /* the event that shows it may be gone in the next call */
+	op->u.alert.is_new =
+		row->is_new; /* the event that marks it as new may be dropped before the next call */
 	if (row->last != op)
 		return true;
 	bool ended = has_ended(p, &op->u.alert.id);

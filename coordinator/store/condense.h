@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Drops operations from batches of state that wait, so that they need less memory. Committing what is left gives the same objects,
- * open alerts, audit log, and unsent and dead messages as committing all of them. Batches that a commit has had stay as they are,
+ * open alerts, audit log, and unsent and dead messages as committing all of them. Batches whose commit was attempted are not changed,
  * because PostgreSQL may have stored them. The callbacks of all batches must have been called.
  */
 #ifndef QUORATE_STORE_CONDENSE_H

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
-/* What became of the messages about an alert. Messages that were sent are known for some days. */
+/* The delivery status of the messages about an alert. Sent messages are kept for some days. */
 #ifndef QUORATE_STORE_DELIVERIES_H
 #define QUORATE_STORE_DELIVERIES_H
 
 #include "coordinator/store/store.h"
 
 /*
- * Answers with the messages about ALERT, the oldest first: [{"channel", "type" (of its event), "created_wall_ms", "state" (an enum
+ * Responds with the messages about ALERT, the oldest first: [{"channel", "type" (of its event), "created_wall_ms", "state" (an enum
  * message_state), "attempts" (failed ones), "last_error", "woke"}].
  */
 void store_query_deliveries(

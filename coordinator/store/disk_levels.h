@@ -18,7 +18,7 @@ enum disk_level {
 };
 
 struct disk_space {
-	int64_t free_bytes;  /* the room that this program may still use */
+	int64_t free_bytes;  /* the space that this program may still use */
 	int64_t total_bytes; /* 0: not known */
 	int64_t own_bytes;   /* the size of the databases */
 };

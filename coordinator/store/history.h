@@ -43,7 +43,7 @@ struct history_filter {
 	bool columns; /* the response is for a chart, see below; `phase` and `measure` are unused */
 	char region[NAME_MAX_BYTES + 1]; /* whose phases the columns have; "": of all together */
 };
-/* Answers with the steps that have results, by region and time:
+/* Responds with the steps that have results, by region and time:
  * [{"region" ("": not known), "from" (seconds), "verdict" (the worst), "count", "succeeded", "failed", "p50_us", "p95_us" (null: none), "reasons": {CODE: count}}], and
  * with a measure "min", "average" and "max" (null: none).
  * With `columns`, "p50_us" and "p95_us" are lists with a value for each step, and there is one such row for the response time of each

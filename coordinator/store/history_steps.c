@@ -9,7 +9,7 @@
 #include <string.h>
 #include <uthash.h>
 
-/* The region of the steps that a chart's phases are made of. No real one has this name. */
+/* The pseudo-region of the steps that hold a chart's phases. No real region has this name. */
 #define PHASES_ROW "*"
 
 struct history_step {
@@ -21,7 +21,7 @@ struct history_step {
 	uint32_t
 		days; /* for the usual times: a bit for each day on which the step has a response */
 	int64_t number; /* of the step, from 0 */
-	char *region;   /* the part of KEY behind the number */
+	char *region;   /* the part of KEY after the number */
 	char key[];     /* the bytes of the number, and the region */
 };
 
@@ -224,7 +224,7 @@ void history_add_result(struct history *h, const char *region, int64_t started_w
 	rollup_clear(&one);
 }
 
-/* ---- the answer */
+/* ---- the response */
 
 static int by_region_and_time(const struct history_step *a, const struct history_step *b)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Makes the answer of store_query_history() from roll-ups and results, in memory. Private to coordinator/store and its tests. */
+/* Builds the response of store_query_history() from roll-ups and results, in memory. Private to coordinator/store and its tests. */
 #ifndef QUORATE_STORE_HISTORY_STEPS_H
 #define QUORATE_STORE_HISTORY_STEPS_H
 
@@ -22,18 +22,18 @@ struct history {
 };
 void history_init(struct history *h, const struct history_filter *filter);
 void history_steps_clear(struct history *h);
-/* Moves `part` on. After the last part it returns false, and `part` is the whole period, for the results that are not summed up yet. */
+/* Advances `part`. After the last part it returns false, and `part` is the whole period, for the results that are not summed up yet. */
 bool history_next_part(struct history *h);
-/* Roll-ups that are added call the reason CODE by this number. To be called before any result is added. */
+/* Registers NUMBER as the reason CODE in the roll-ups to be added. Call it before adding any result. */
 void history_name_reason(struct history *h, int number, const char *code);
-/* Adds what was found in REGION at AT_WALL_S. Nothing happens if no step has this time. */
+/* Adds the roll-up R of REGION at AT_WALL_S. It is ignored if that time is outside of the current part. */
 void history_add(struct history *h, const char *region, int64_t at_wall_s, const struct rollup *r);
 /* The same for a stored roll-up. A damaged one is left out. */
 void history_add_stored(struct history *h, const char *region, int64_t at_wall_s,
 	const uint8_t *bytes, size_t size_bytes);
 void history_add_result(struct history *h, const char *region, int64_t started_wall_ms, int verdict,
 	const char *document);
-/* The answer, a new reference. */
+/* The response, a new reference. */
 json_t *history_list(struct history *h);
 
 #endif

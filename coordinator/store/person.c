@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The texts by which the name of a person is found and replaced in stored documents. They are compared as texts: this needs no index, and happens when
- * somebody asks what is stored about him, or wants to be forgotten.
+ * The JSON keys by which a person's name is found and replaced in stored documents. A plain text
+ * search needs no index, and runs only for a request to export or erase personal data.
  */
 #include "coordinator/store/backend.h"
 

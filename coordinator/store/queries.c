@@ -18,7 +18,7 @@ struct select {
 	const struct sql_dialect *db;
 	struct buf sql;
 	struct sql_args args;
-	const struct query *query; /* of sql_query(), like the list */
+	const struct query *query; /* of sql_query(), as is `list` */
 	json_t *list;
 	struct id monitor; /* LEDGERS: that of the previous row, and its spans in the list */
 	json_t *spans;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Which stores each released coordinator reads, so that a newer one can answer for it before a downgrade. */
+/* Which stores each released coordinator reads, so that a newer one can check a downgrade in advance. */
 #ifndef QUORATE_STORE_RELEASES_H
 #define QUORATE_STORE_RELEASES_H
 

@@ -18,11 +18,11 @@ struct result_page {
 	struct found_result *found;
 	size_t n, room;
 };
-/* Takes R, if it belongs to the page. Its type is that of the callback of pack_decode(). */
+/* Adds a copy of R if it matches the page's filter. Usable as the callback of pack_decode(). */
 void result_page_add(void *page, const struct packed_result *r);
 /* Sorts the results, and keeps the newest ones up to the limit. */
 void result_page_cut(struct result_page *page);
-/* Whether no result that started at TO_WALL_MS or earlier can belong to the page any more. To be asked after a cut. */
+/* Whether no result that started at TO_WALL_MS or earlier can belong to the page any more. Call it after result_page_cut(). */
 bool result_page_is_full(const struct result_page *page, int64_t to_wall_ms);
 void result_page_clear(struct result_page *page);
 

@@ -39,7 +39,7 @@
 
 struct retention_stretch {
 	int64_t from_ms, until_ms; /* in running time */
-	int64_t offset_ms;         /* the lowest that was read */
+	int64_t offset_ms;         /* the lowest offset read during it */
 	bool doubted;              /* the wall clock may have been behind */
 };
 
@@ -47,7 +47,7 @@ struct retention_stretch {
 struct retention_clock {
 	int64_t running_ms; /* of all runs on this store */
 	int64_t offset_ms;  /* of the adopted wall clock */
-	int lapses;         /* that were kept as stretches */
+	int lapses;         /* how many lapses were kept as stretches */
 	int n;
 	struct retention_stretch stretch[RETENTION_STRETCHES_MAX]; /* the last one is the present */
 };

@@ -18,8 +18,8 @@ void rollup_clear(struct rollup *r)
 
 /* ---- counters */
 
-/* The place of the first counter whose key is not smaller than KEY. */
-static size_t place_of(const struct rollup *r, uint32_t key)
+/* The index of the first counter whose key is not smaller than KEY. */
+static size_t counter_index(const struct rollup *r, uint32_t key)
 {
 	size_t low = 0, high = r->n;
 
@@ -35,7 +35,7 @@ static size_t place_of(const struct rollup *r, uint32_t key)
 
 static void add(struct rollup *r, uint32_t key, int64_t n)
 {
-	size_t at = place_of(r, key);
+	size_t at = counter_index(r, key);
 
 	if (at < r->n && r->count[at].key == key) {
 		r->count[at].n += n;
@@ -67,7 +67,7 @@ void rollup_merge(struct rollup *into, const struct rollup *from)
 
 int64_t rollup_get(const struct rollup *r, uint32_t key)
 {
-	size_t at = place_of(r, key);
+	size_t at = counter_index(r, key);
 
 	return at < r->n && r->count[at].key == key ? r->count[at].n : 0;
 }
@@ -117,8 +117,8 @@ int64_t rollup_bucket_us(int bucket)
 
 int64_t rollup_quantile_us(const struct rollup *r, enum rollup_phase phase, int percent)
 {
-	size_t first = place_of(r, ROLLUP_BUCKET(phase, 0)),
-	       end = place_of(r, ROLLUP_BUCKET(phase + 1, 0));
+	size_t first = counter_index(r, ROLLUP_BUCKET(phase, 0)),
+	       end = counter_index(r, ROLLUP_BUCKET(phase + 1, 0));
 	int64_t all = 0, seen = 0;
 
 	for (size_t i = first; i < end; i++)
@@ -158,8 +158,8 @@ int rollup_decode_below(struct rollup *r, const uint8_t *bytes, size_t size_byte
 	const int64_t end = ROLLUP_REASON(ROLLUP_REASON_MAX) + 1;
 	int64_t next = 0, distance;
 
-	while ((distance = bits_take_gamma(&in)) > 0) {
-		int64_t n = bits_take_gamma(&in);
+	while ((distance = bits_read_gamma(&in)) > 0) {
+		int64_t n = bits_read_gamma(&in);
 		if (n <= 0 || n > STORED_COUNT_MAX || distance > end - next)
 			return -1;
 		if (next + distance > key)

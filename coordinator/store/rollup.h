@@ -59,7 +59,7 @@ int64_t rollup_get(const struct rollup *r, uint32_t key);
 int64_t rollup_results(const struct rollup *r);
 /* The worst verdict in R; VERDICT_NONE if no check produced a verdict. */
 enum verdict rollup_worst(const struct rollup *r);
-/* The time within which PERCENT (1 … 100) of the checks have ended PHASE; -1: none has. */
+/* The PERCENT-th percentile (1 … 100) of the duration of PHASE; -1: no check has completed it. */
 int64_t rollup_quantile_us(const struct rollup *r, enum rollup_phase phase, int percent);
 
 int rollup_bucket_of(int64_t us);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * What a roll-up needs of the document of a result. Members that are missing or wrong count as not reached. The coordinator has
+ * Extracts the values for a roll-up from a result's document. A missing or invalid time counts as a phase that was not reached. The coordinator has
  * written the document, so it is scanned and not validated: a JSON parser would take longer than all other work for a result.
  */
 #include "coordinator/store/rollup.h"

@@ -28,7 +28,7 @@ struct sql_value sql_int(int64_t number);
 struct sql_value sql_text(const char *text);
 struct sql_value sql_bytes(const void *bytes, size_t size_bytes);
 struct sql_value sql_id(const struct id *id);
-/* Each adds a parameter and returns its number: 1 for $1. */
+/* Each adds a parameter and returns its number: 1 for $1. sql_take_text() takes ownership of its text. */
 int sql_add_int(struct sql_args *a, int64_t number);
 int sql_add_text(struct sql_args *a, const char *text);
 int sql_take_text(struct sql_args *a, char *taken);

@@ -52,7 +52,7 @@ static const char of_backend[] = "";
 	PAIR(WAY_LINK, "email") PAIR(WAY_LINK, "sms") \
 	" WHERE strpos(" column ", '/' || $1::text || '.') + strpos(" column ", '\"' || $1::text || '.') > 0"
 
-/* An event about a problem of such a channel has it before its detail. */
+/* In an event about a problem of such a channel, its name precedes "detail". */
 #define WAY_TROUBLE(name, way) "'/' || " name "::text || '." way "\",\"detail\":'"
 #define RENAME_TROUBLES(table, column) \
 	"UPDATE " table " SET " column " = replace(replace(replace(" column \
@@ -148,7 +148,7 @@ static const struct {
 		 "WHERE strpos(channel, '/') > 0 AND substr(channel, strpos(channel, '/') + 1) "
 		 "IN ($1::text || '.email', $1::text || '.sms', $1::text || '.phone')"},
 		{TEXT(move.from), TEXT(move.to)}},
-	/* The outbox still refers to a message that is neither sent nor dead by its key. */
+	/* A message that is neither sent nor dead keeps its key, because the outbox still refers to it by that. */
 	[OP_PERSON_KEYS] = {
 		{"UPDATE message SET key = replace(key, $1::text, $2::text) WHERE state IN (1, 2) "
 		 "AND substr(key, strpos(key, '/')) IN ($1::text || 'email', $1::text || 'sms', $1::text || 'phone')"},

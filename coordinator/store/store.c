@@ -214,7 +214,7 @@ void store_watch(void *arg)
 
 	tick_set(&store->watch, WATCH_MS);
 	worker_watch(store->worker, &store->backlog);
-	if (!backlog_take_news(&store->backlog, clock_now_ms(), &sentence))
+	if (!backlog_update_phase(&store->backlog, clock_now_ms(), &sentence))
 		return;
 	tell_health(store, STORE_PART_BACKLOG, sentence);
 	free(sentence);

@@ -24,7 +24,7 @@ struct store_clock {
 	bool started;
 	struct timer tick;
 	int64_t save_at_ms;
-	bool differs; /* from the wall clock, as was logged last */
+	bool differs; /* the clock differed from the wall clock at the last log message */
 };
 
 /* Brings the clock up to the present, and returns a copy. */
@@ -79,7 +79,7 @@ static void save(struct store_clock *c)
 	c->save_at_ms = clock_now_ms() + SAVE_MS;
 }
 
-static bool take_stepped(struct store_clock *c)
+static bool fetch_and_clear_stepped(struct store_clock *c)
 {
 	pthread_mutex_lock(&c->lock);
 	bool stepped = c->stepped;
@@ -101,7 +101,7 @@ static void tick_cb(void *arg)
 	else if (!differs && c->differs)
 		log_info("retention.clock_agrees");
 	c->differs = differs;
-	if (take_stepped(c) || clock_now_ms() >= c->save_at_ms)
+	if (fetch_and_clear_stepped(c) || clock_now_ms() >= c->save_at_ms)
 		save(c);
 	tick_set(&c->tick, TICK_MS);
 }
@@ -126,7 +126,7 @@ static void load_cb(void *clock, const struct id *id UNUSED, const json_t *docum
 		log_warning("retention.clock_unreadable detail=\"it starts anew\"");
 }
 
-static void note_cb(void *found, const struct id *id UNUSED, const json_t *document UNUSED)
+static void set_found_cb(void *found, const struct id *id UNUSED, const json_t *document UNUSED)
 {
 	*(bool *)found = true;
 }
@@ -137,7 +137,7 @@ int store_clock_start(struct store_clock *c)
 	bool used = false;
 
 	if (store_each(c->store, STORE_CLOCK_KIND, load_cb, &stored) == -1 ||
-		(stored.n == 0 && store_each(c->store, STORE_KEY, note_cb, &used) == -1)) {
+		(stored.n == 0 && store_each(c->store, STORE_KEY, set_found_cb, &used) == -1)) {
 		log_error("store.open error=\"the retention clock cannot be read\"");
 		return -1;
 	}

@@ -28,10 +28,10 @@ struct verification {
 	size_t read_bytes;     /* since the last pause */
 };
 bool verification_is_over(const struct verification *v);
-/* Notes that a value of the table pack, or else of the table rollup, was read. Returns whether it can be decoded. */
+/* Counts a value that was read from the table pack (IS_PACK) or rollup. Returns whether it can be decoded. */
 bool verification_decode(
 	struct verification *v, bool is_pack, const void *bytes, size_t size_bytes);
-/* To be called outside of transactions: leaves disk and processor to others for a moment, if much was read. */
+/* Sleeps briefly if much was read, to leave disk and processor to others. Call it outside of transactions. */
 void verification_pause(struct verification *v);
 
 #endif

@@ -4,7 +4,7 @@
  * batches that may wait (STORE_EVENTUALLY) stay at the head of the queue, in their order, and are tried again every second.
  * The others are dropped. The queue is then degraded: no callback waits for the thread, until a commit succeeds in time.
  *
- * A disk that hangs reports no error, so the loop's thread degrades the queue if a turn of this thread misses its deadline.
+ * A disk that hangs reports no error, so the loop's thread degrades the queue if an iteration of this thread misses its deadline.
  *
  * The lock protects queue, busy, busy_s, retention, has_retention, prune_at_ms, stop_at_ms and stopping, the list `group`, and
  * the callbacks of its batches. It is never held during a call of the backend. All else belongs to the thread.
@@ -41,8 +41,8 @@ struct writer {
 	bool stopping;
 	struct write_queue queue;
 	struct batches group; /* the batches that the backend is committing */
-	bool busy;            /* the thread is in a turn */
-	int busy_s;           /* how often writer_watch() has seen that turn */
+	bool busy;            /* the thread is in an iteration */
+	int busy_s;           /* how often writer_watch() has seen that iteration */
 	/* on the disk, when it was last measured; the writer of results only */
 	struct disk_space space;
 	enum disk_level level;
@@ -51,9 +51,9 @@ struct writer {
 	atomic_int faults; /* for tests: how many commits are still to fail */
 };
 
-/* ---- telling the loop */
+/* ---- reporting to the loop */
 
-static void batch_answer(
+static void batch_complete(
 	struct writer *w, struct store_batch *b, enum store_error error, const char *detail)
 {
 	if (b->answered)
@@ -72,7 +72,7 @@ static void batch_answer(
 	w->at.tell(w->at.arg, n);
 }
 
-static void tell_health(struct writer *w, const char *detail, bool unreachable)
+static void report_health(struct writer *w, const char *detail, bool unreachable)
 {
 	struct completion *n = mem_alloc(sizeof(*n));
 	n->kind = COMPLETION_HEALTH;
@@ -82,7 +82,7 @@ static void tell_health(struct writer *w, const char *detail, bool unreachable)
 	w->at.tell(w->at.arg, n);
 }
 
-static void tell_loss(struct writer *w)
+static void report_loss(struct writer *w)
 {
 	struct lost_commits lost;
 	if (w->at.queue != QUEUE_STATE || !w->at.ops->take_loss ||
@@ -96,15 +96,15 @@ static void tell_loss(struct writer *w)
 
 /* ---- batches */
 
-/* If the callback was called already, with STORE_DEGRADED, the refusal can only be logged. */
-static void batch_refuse(struct writer *w, struct store_batch *b)
+/* If the callback was called already, with STORE_DEGRADED, the rejection can only be logged. */
+static void batch_reject(struct writer *w, struct store_batch *b)
 {
 	if (b->answered) {
 		b->answered = false;
 		b->done = NULL;
 		b->event_done = NULL;
 	}
-	batch_answer(w, b, b->error, "the store refused a batch: a repeated key");
+	batch_complete(w, b, b->error, "the store refused a batch: a repeated key");
 }
 
 /* The queue is degraded. B is added to it if it may wait, and is dropped otherwise. The caller holds the lock. */
@@ -112,7 +112,7 @@ static void keep_or_drop(struct writer *w, struct store_batch *b)
 {
 	if (b->mode != STORE_EVENTUALLY)
 		atomic_fetch_sub(&w->queued, (long long)b->n_ops);
-	batch_answer(w, b, STORE_DEGRADED, NULL);
+	batch_complete(w, b, STORE_DEGRADED, NULL);
 	if (b->mode == STORE_EVENTUALLY)
 		batches_add(&w->queue.pending, b);
 	else
@@ -125,12 +125,12 @@ static void degrade(struct writer *w, const char *why, bool unreachable)
 	struct store_batch *first = w->queue.pending.first;
 
 	if (!w->queue.degraded)
-		tell_health(w, why, unreachable);
+		report_health(w, why, unreachable);
 	w->queue.degraded = true;
 	/* A commit that hangs may still succeed, so a change in it cannot be reported as dropped. */
 	for (struct store_batch *b = w->group.first; b; b = b->next)
 		if (b->mode == STORE_EVENTUALLY || store_batch_is_empty(b))
-			batch_answer(w, b, STORE_DEGRADED, NULL);
+			batch_complete(w, b, STORE_DEGRADED, NULL);
 	batches_init(&w->queue.pending);
 	for (struct store_batch *b = first, *next; b; b = next) {
 		next = b->next;
@@ -146,22 +146,22 @@ static void on_committed(struct writer *w)
 	/* A late commit is no recovery: a disk that stays slow would be announced again and again. */
 	if (w->queue.degraded && w->busy_s < w->at.deadline_s) {
 		w->queue.degraded = false;
-		tell_health(w, NULL, false);
+		report_health(w, NULL, false);
 	}
 	/* The callbacks keep their order, although the loop's thread may degrade the queue at any time. */
 	for (struct store_batch *b = first; b; b = b->next) {
 		atomic_fetch_sub(&w->queued, (long long)b->n_ops);
 		if (b->error == STORE_OK)
-			batch_answer(w, b, STORE_OK, NULL);
+			batch_complete(w, b, STORE_OK, NULL);
 		else
-			batch_refuse(w, b);
+			batch_reject(w, b);
 	}
 	pthread_mutex_unlock(&w->lock);
 	for (struct store_batch *b = first, *next; b; b = next) {
 		next = b->next;
 		store_batch_free(b);
 	}
-	tell_loss(w);
+	report_loss(w);
 }
 
 static void on_failed(struct writer *w, const char *why)
@@ -222,10 +222,10 @@ static bool write_some(struct writer *w, bool stopping)
 	return had_batches;
 }
 
-/* ---- room on the disk. Only results are removed to make room, so only their writer measures it. */
+/* ---- disk space. Only results are removed to free space, so only their writer measures it. */
 
-/* Measures the room on the disk, if it is time, and tells the loop. */
-static void measure(struct writer *w)
+/* Measures the disk space when that is due, and reports it to the loop. */
+static void measure_disk(struct writer *w)
 {
 	int64_t now_ms = clock_now_ms();
 	struct disk_space space;
@@ -256,8 +256,8 @@ static bool may_prune(const struct writer *w)
 	return w->has_retention && (!w->queue.degraded || w->level >= DISK_SHRINK);
 }
 
-/* Returns whether there is more to do soon. */
-static bool tidy(const struct writer *w, const struct retention *keep)
+/* Prunes and rolls up one portion. Returns whether more work remains. */
+static bool prune_and_roll_up(const struct writer *w, const struct retention *keep)
 {
 	const struct backend_ops *ops = w->at.ops;
 	const struct expiry expiry = {
@@ -273,8 +273,8 @@ static bool tidy(const struct writer *w, const struct retention *keep)
 	return more;
 }
 
-/* Removes some rows that are kept no longer, and sums up some results, if it is time. The next time is set before, so that a retention that is set
- * meanwhile is not overlooked. */
+/* Removes some expired rows and rolls up some results, when that is due. The next time is set
+ * first, so that a retention that is set meanwhile is not overlooked. */
 static void prune(struct writer *w)
 {
 	int64_t now_ms = clock_now_ms();
@@ -285,7 +285,7 @@ static void prune(struct writer *w)
 	if (due)
 		w->prune_at_ms = now_ms + PRUNE_PERIOD_MS;
 	pthread_mutex_unlock(&w->lock);
-	if (!due || !tidy(w, &keep))
+	if (!due || !prune_and_roll_up(w, &keep))
 		return;
 	int64_t soon_ms = clock_now_ms() + PRUNE_PAUSE_MS;
 	pthread_mutex_lock(&w->lock);
@@ -296,7 +296,7 @@ static void prune(struct writer *w)
 
 /* ---- the thread */
 
-/* The instant until which the thread has nothing to do if no batch arrives; INT64_MIN: it has something to do now. */
+/* The time until which the thread is idle if no batch arrives; INT64_MIN: it has work now. */
 static int64_t idle_until(const struct writer *w)
 {
 	int64_t until_ms = may_prune(w) ? w->prune_at_ms : INT64_MAX;
@@ -309,7 +309,7 @@ static int64_t idle_until(const struct writer *w)
 	return until_ms;
 }
 
-/* Waits for work, and begins a turn. Returns whether the writer has to stop. */
+/* Waits for work, and begins an iteration. Returns whether the writer has to stop. */
 static bool wait_for_work(struct writer *w)
 {
 	pthread_mutex_lock(&w->lock);
@@ -331,7 +331,7 @@ static void *writer_run(void *arg)
 	struct writer *w = arg;
 	while (!wait_for_work(w)) {
 		if (w->at.queue == QUEUE_RESULTS)
-			measure(w);
+			measure_disk(w);
 		(void)write_some(w, false);
 		prune(w);
 	}

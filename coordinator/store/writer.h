@@ -19,7 +19,7 @@ struct writer_place {
 	void *backend;
 	struct store_clock *clock;
 	enum queue_kind queue;
-	int deadline_s; /* of one turn of the thread: a commit, and the removal of old rows */
+	int deadline_s; /* of one iteration of the thread: a commit, and the removal of old rows */
 	void (*tell)(void *arg, struct completion *taken); /* from any thread */
 	void (*left)(void *arg); /* called on the writer's thread just before it exits */
 	void *arg;

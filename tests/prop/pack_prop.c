@@ -131,10 +131,10 @@ static void too_large_numbers_are_refused(void **state)
 	struct bits_in in = {.byte = bytes, .end = 8 * sizeof(bytes)};
 
 	(void)state;
-	assert_int_equal(bits_take_rice(&in, 62), INT64_MAX); /* 1, and then 62 ones */
+	assert_int_equal(bits_read_rice(&in, 62), INT64_MAX); /* 1, and then 62 ones */
 	bytes[0] = 0xdf;                                      /* 2, and then 62 ones */
 	in.at = 0;
-	assert_int_equal(bits_take_rice(&in, 62), -1);
+	assert_int_equal(bits_read_rice(&in, 62), -1);
 }
 
 /* A damaged count before constant columns looks like many equal results, which no store has. */

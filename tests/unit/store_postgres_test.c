@@ -98,7 +98,7 @@ static void a_failed_statement_ends_its_transaction(void **state)
 			pg_run(session, "BEGIN; INSERT INTO pack_day VALUES(1)", why), PG_DONE);
 		enum pg_end end =
 			kind == 0   ? pg_run(session, "SELECT 1 / 0; COMMIT", why)
-			: kind == 1 ? pg_ask(session, "SELECT 1 / 0", NULL, NULL, NULL, why)
+			: kind == 1 ? pg_query(session, "SELECT 1 / 0", NULL, NULL, NULL, why)
 			: kind == 2 ? pg_copy(session, "COPY pack_day FROM STDIN", "x\n", 2, why)
 				    : pg_copy(session, "COPY absent FROM STDIN", "", 0, why);
 		assert_int_not_equal(end, PG_DONE);
@@ -237,7 +237,7 @@ static void results_wait_for_the_standby_whatever_the_default_is(void **state)
 	setenv("PGOPTIONS", "-c synchronous_commit=off", 1);
 	add_results(s, 1, 3, BEGIN_S, 0, 1);
 	unsetenv("PGOPTIONS");
-	assert_int_equal(pg_ask(&s->writer[QUEUE_RESULTS], "SHOW synchronous_commit", NULL,
+	assert_int_equal(pg_query(&s->writer[QUEUE_RESULTS], "SHOW synchronous_commit", NULL,
 				 take_setting, &is_on, why),
 		PG_DONE);
 	assert_true(is_on);
@@ -621,16 +621,16 @@ static struct world *share(void **state)
 	return w;
 }
 
-static struct runs_answer beat_with(struct runs *runs, const char *obstacle)
+static struct runs_response beat_with(struct runs *runs, const char *obstacle)
 {
-	struct runs_answer answer;
+	struct runs_response answer;
 	char why[WHY_SIZE] = "";
 	if (runs_beat(runs, true, obstacle, &answer, why) == -1)
 		fail_msg("%s", why);
 	return answer;
 }
 
-static struct runs_answer beat(struct runs *runs)
+static struct runs_response beat(struct runs *runs)
 {
 	return beat_with(runs, NULL);
 }
@@ -647,7 +647,7 @@ static void who_is_alone_shares_with_nobody(void **state)
 }
 
 /* The run A is replaced by B, with all slots, if this is what B has seen. */
-static int replace(struct runs *b, const struct runs_answer *seen, const struct id *a)
+static int replace(struct runs *b, const struct runs_response *seen, const struct id *a)
 {
 	struct lease_moves moves = {.n_gone = 1, .n_slots = LEASE_SLOTS, .to = runs_me(b)->boot};
 	char why[WHY_SIZE];
@@ -666,7 +666,7 @@ static void a_run_is_replaced_only_as_it_was_seen(void **state)
 	const struct world *w = share(state);
 	struct runs *a = join_runs(w, "a:1"), *b = join_runs(w, "b:1");
 	const struct store_run old = *runs_me(a);
-	struct runs_answer seen = beat(b);
+	struct runs_response seen = beat(b);
 	assert_int_equal(seen.table.n_runs, 2);
 	(void)beat(a); /* it is there again */
 	assert_int_equal(replace(b, &seen, &old.boot), -1);
@@ -699,7 +699,7 @@ static void people_learn_of_each_run(void **state)
 	const struct world *w = share(state);
 	struct runs *a = join_runs(w, "a:1"), *b = join_runs(w, "b:1");
 	(void)beat_with(b, "it waits");
-	struct runs_answer seen = beat(a);
+	struct runs_response seen = beat(a);
 	int other = id_equal(&seen.table.run[0].boot, &runs_me(b)->boot) ? 0 : 1;
 	assert_int_equal(seen.table.n_runs, 2);
 	assert_true(seen.table.run[other].unfit && !seen.table.run[!other].unfit);

@@ -6,7 +6,8 @@
 #include <string.h>
 
 #define RICE_DIGITS_MAX 40
-#define RICE_ONES_MAX   20 /* a larger number follows so many ones, in the gamma code */
+#define RICE_ONES_MAX                                                                              \
+	20 /* a larger quotient is written as this many ones, followed by the number in the gamma code */
 
 static int log2_of(uint64_t n)
 {
@@ -34,7 +35,7 @@ static void put(struct bits_out *out, uint64_t n, int count)
 	}
 }
 
-static bool take_bit(struct bits_in *in)
+static bool read_bit(struct bits_in *in)
 {
 	bool bit = in->byte[in->at / 8] & (0x80 >> in->at % 8);
 
@@ -42,13 +43,13 @@ static bool take_bit(struct bits_in *in)
 	return bit;
 }
 
-/* Appends COUNT binary digits, at most 62, to N. -1: there are fewer, or the number becomes too large. */
-static int64_t take(struct bits_in *in, int64_t n, size_t count)
+/* Reads COUNT bits, at most 62, and appends them to N. -1: the input has fewer, or the number overflows. */
+static int64_t read_bits(struct bits_in *in, int64_t n, size_t count)
 {
 	if (in->end - in->at < count || n > INT64_MAX >> count)
 		return -1;
 	for (; count > 0; count--)
-		n = 2 * n + take_bit(in);
+		n = 2 * n + read_bit(in);
 	return n;
 }
 
@@ -58,17 +59,17 @@ void bits_put_gamma(struct bits_out *out, uint64_t n)
 	put(out, n, log2_of(n) + 1);
 }
 
-int64_t bits_take_gamma(struct bits_in *in)
+int64_t bits_read_gamma(struct bits_in *in)
 {
 	size_t digits = 0;
 
 	for (;; digits++) {
 		if (in->at == in->end)
 			return 0;
-		if (take_bit(in))
+		if (read_bit(in))
 			break;
 	}
-	return digits > 62 ? -1 : take(in, 1, digits);
+	return digits > 62 ? -1 : read_bits(in, 1, digits);
 }
 
 void bits_put_rice(struct bits_out *out, uint64_t n, int digits)
@@ -84,18 +85,18 @@ void bits_put_rice(struct bits_out *out, uint64_t n, int digits)
 	}
 }
 
-int64_t bits_take_rice(struct bits_in *in, int digits)
+int64_t bits_read_rice(struct bits_in *in, int digits)
 {
 	int64_t ones = 0;
 
 	while (ones < RICE_ONES_MAX) {
 		if (in->at == in->end)
 			return -1;
-		if (!take_bit(in))
-			return take(in, ones, (size_t)digits);
+		if (!read_bit(in))
+			return read_bits(in, ones, (size_t)digits);
 		ones++;
 	}
-	int64_t n = bits_take_gamma(in);
+	int64_t n = bits_read_gamma(in);
 	return n > 0 ? n : -1;
 }
 

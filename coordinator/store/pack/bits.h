@@ -26,12 +26,12 @@ void bits_put_gamma(struct bits_out *out, uint64_t n);
  * Reads a gamma code. 0: only the zero padding of the last byte is left; -1: the number is truncated or too
  * large.
  */
-int64_t bits_take_gamma(struct bits_in *in);
+int64_t bits_read_gamma(struct bits_in *in);
 
 /* N in Rice's code, which suits numbers that are mostly smaller than 2^DIGITS. */
 void bits_put_rice(struct bits_out *out, uint64_t n, int digits);
 /* Reads a Rice code. -1: the number is truncated or too large. */
-int64_t bits_take_rice(struct bits_in *in, int digits);
+int64_t bits_read_rice(struct bits_in *in, int digits);
 /* Returns a Rice parameter (0 … 40) that encodes the N numbers in few bits, and that size in *COST. */
 int bits_rice_digits(const uint64_t *number, size_t n, size_t *cost);
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * A pack has the compressed texts of all shapes, each with a NUL behind it, and then groups of results that have source and shape in
- * common. A group has a column for each member of struct packed_result and for each number of the shape. A column is a constant,
- * or distances from its least number, or from one number to the next, whatever takes the least room.
+ * A pack has the compressed, NUL-terminated texts of all shapes, and then groups of results with
+ * the same source and shape. A group has a column for each member of struct packed_result and
+ * for each number of the shape. A column is stored as a constant, as offsets from its minimum,
+ * or as deltas between successive numbers, whichever is smallest.
  */
 #include "coordinator/store/pack/pack.h"
 
@@ -15,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SIZE_BYTES     4 /* in which the size of the compressed texts stands */
+#define SIZE_BYTES     4 /* of the length prefix of the compressed texts */
 #define TEXT_MAX_BYTES ((size_t)64 << 20)
 #define RESULTS_MAX    (1 << 20)
 
@@ -23,12 +24,12 @@ enum column { COLUMN_CONSTANT = 1, COLUMN_ABOVE_LEAST, COLUMN_STEPS };
 
 /* ---- columns */
 
-static uint64_t fold(int64_t n) /* 0, -1, 1, -2, 2 … become 0, 1, 2, 3, 4 … */
+static uint64_t zigzag_encode(int64_t n) /* 0, -1, 1, -2, 2 … become 0, 1, 2, 3, 4 … */
 {
 	return n < 0 ? 2 * (uint64_t) - (n + 1) + 1 : 2 * (uint64_t)n;
 }
 
-static int64_t unfold(int64_t n)
+static int64_t zigzag_decode(int64_t n)
 {
 	return n & 1 ? -(n / 2) - 1 : n / 2;
 }
@@ -49,7 +50,7 @@ static void put_distances(struct bits_out *out, const uint64_t *distance, size_t
 		bits_put_rice(out, distance[i], digits);
 }
 
-/* ROOM has place for 3 × N numbers. */
+/* ROOM is scratch space for 3 × N numbers. */
 static void put_column(struct bits_out *out, const int64_t *value, size_t n, int64_t *room)
 {
 	int64_t *step = room, least = least_of(value, n);
@@ -81,7 +82,7 @@ static void put_column(struct bits_out *out, const int64_t *value, size_t n, int
 	} else {
 		bits_put_gamma(out, COLUMN_STEPS);
 		bits_put_gamma(out, (uint64_t)value[0] + 1);
-		bits_put_gamma(out, fold(least_step) + 1);
+		bits_put_gamma(out, zigzag_encode(least_step) + 1);
 		put_distances(out, steps + 1, n - 1, digits_steps);
 	}
 }
@@ -94,21 +95,21 @@ static int64_t checked(int64_t n, int *rc)
 }
 
 /* Reads a column of N numbers. */
-static int take_column(struct bits_in *in, int64_t *value, size_t n)
+static int read_column(struct bits_in *in, int64_t *value, size_t n)
 {
 	int rc = 0;
-	int64_t kind = bits_take_gamma(in), first = checked(bits_take_gamma(in), &rc), step = 0;
+	int64_t kind = bits_read_gamma(in), first = checked(bits_read_gamma(in), &rc), step = 0;
 
 	if (kind == COLUMN_STEPS)
-		step = unfold(checked(bits_take_gamma(in), &rc));
+		step = zigzag_decode(checked(bits_read_gamma(in), &rc));
 	else if (kind != COLUMN_CONSTANT && kind != COLUMN_ABOVE_LEAST)
 		return -1;
-	int64_t digits = kind == COLUMN_CONSTANT ? 0 : checked(bits_take_gamma(in), &rc);
+	int64_t digits = kind == COLUMN_CONSTANT ? 0 : checked(bits_read_gamma(in), &rc);
 	if (rc == -1 || digits > 62)
 		return -1;
 	for (size_t i = 0; i < n; i++) {
 		bool stored = kind == COLUMN_ABOVE_LEAST || (kind == COLUMN_STEPS && i > 0);
-		int64_t distance = stored ? bits_take_rice(in, (int)digits) : 0;
+		int64_t distance = stored ? bits_read_rice(in, (int)digits) : 0;
 		if (distance < 0)
 			return -1;
 		value[i] = kind == COLUMN_STEPS && i > 0
@@ -132,17 +133,17 @@ struct shapes {
 	size_t n;
 };
 
-static size_t shape_index(struct shapes *shapes, struct buf *take)
+static size_t shape_index(struct shapes *shapes, struct buf *candidate)
 {
 	size_t i = 0;
 
-	while (i < shapes->n && strcmp(shapes->text[i], buf_text(take)) != 0)
+	while (i < shapes->n && strcmp(shapes->text[i], buf_text(candidate)) != 0)
 		i++;
 	if (i == shapes->n) {
 		shapes->text = mem_resize(shapes->text, ++shapes->n, sizeof(*shapes->text));
-		shapes->text[i] = buf_take(take);
+		shapes->text[i] = buf_take(candidate);
 	}
-	buf_clear(take);
+	buf_clear(candidate);
 	return i;
 }
 
@@ -182,7 +183,7 @@ static void put_group(struct bits_out *out, const struct piece *piece, size_t n)
 	free(value);
 }
 
-/* The compressed texts of SHAPES, which are freed. */
+/* Compresses the texts of SHAPES into OUT, and frees them. */
 static void put_shapes(struct shapes *shapes, struct buf *out)
 {
 	struct gzip *gzip = gzip_new();
@@ -252,8 +253,8 @@ static const char *find_shape(const struct buf *texts, int64_t index)
 
 typedef void (*result_fn)(void *arg, const struct packed_result *result);
 
-/* VALUES has the columns of N results behind one another. */
-static int unite_group(
+/* VALUES has the columns of N results, one column after another. */
+static int rebuild_group(
 	const char *shape, const int64_t *values, size_t n, size_t columns, result_fn fn, void *arg)
 {
 	size_t n_numbers = columns - PACKED_MEMBER_COUNT;
@@ -279,10 +280,10 @@ static int unite_group(
 	return rc;
 }
 
-static int take_group(
+static int read_group(
 	struct bits_in *in, size_t n, const struct buf *texts, result_fn fn, void *arg)
 {
-	const char *shape = find_shape(texts, bits_take_gamma(in) - 1);
+	const char *shape = find_shape(texts, bits_read_gamma(in) - 1);
 	size_t columns = PACKED_MEMBER_COUNT + (shape ? shape_numbers(shape) : 0);
 	int rc = shape ? 0 : -1;
 
@@ -293,9 +294,9 @@ static int take_group(
 		return -1;
 	int64_t *values = mem_array(n * columns, sizeof(*values));
 	for (size_t c = 0; rc == 0 && c < columns; c++)
-		rc = take_column(in, values + c * n, n);
+		rc = read_column(in, values + c * n, n);
 	if (rc == 0 && (fn || !shape_always_unites(shape, TEXT_MAX_BYTES)))
-		rc = unite_group(shape, values, n, columns, fn, arg);
+		rc = rebuild_group(shape, values, n, columns, fn, arg);
 	free(values);
 	return rc;
 }
@@ -317,8 +318,8 @@ int pack_decode(const uint8_t *bytes, size_t size_bytes,
 		rc = -1;
 	struct bits_in in = {.byte = bytes + SIZE_BYTES + texts_bytes,
 		.end = 8 * (size_bytes - SIZE_BYTES - texts_bytes)};
-	while (rc == 0 && (n = bits_take_gamma(&in)) > 0)
-		rc = take_group(&in, (size_t)n, &texts, fn, arg);
+	while (rc == 0 && (n = bits_read_gamma(&in)) > 0)
+		rc = read_group(&in, (size_t)n, &texts, fn, arg);
 	buf_clear(&texts);
 	return rc == 0 && n == 0 ? 0 : -1;
 }

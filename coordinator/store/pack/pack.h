@@ -2,8 +2,7 @@
 /*
  * Compresses the results of one monitor losslessly.
  *
- * Most documents of a monitor differ only in their numbers. Their common text, the "shape", is stored once, and each place in it
- * where a number stands has a column: its numbers, in the order of time. A result that is unlike the others has a shape of its own,
+ * Most documents of a monitor differ only in their numbers. Their common text, the "shape", is stored once, and each position of a number in it has a column: its numbers, in the order of time. A result that is unlike the others has a shape of its own,
  * so all of its evidence is kept. Nothing here has input or output.
  */
 #ifndef QUORATE_STORE_PACK_H

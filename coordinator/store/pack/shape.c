@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * In a shape, these characters stand for what was taken out. They are not in any JSON text; a document that has one of them
- * nevertheless is its own shape, behind a mark.
+ * In a shape, these characters are placeholders for extracted values. JSON text never contains
+ * them; a document that does is stored verbatim, after MARK_LITERAL.
  */
 #include "coordinator/store/pack/shape.h"
 
@@ -18,7 +18,7 @@ enum mark {
 	MARK_ZEROS,      /* digits that begin with 0: they are stored with a 1 before them */
 	MARK_STARTED,    /* the start of the check, as a time in UTC */
 	MARK_SEQUENCE,
-	MARK_LITERAL, /* at the beginning: nothing was taken out */
+	MARK_LITERAL, /* at the beginning: nothing was extracted */
 	MARK_END
 };
 
@@ -55,7 +55,7 @@ static bool is_digit(char c)
 	return c >= '0' && c <= '9';
 }
 
-/* Takes the digits at the beginning of TEXT out, and advances *TO past their mark. Returns how many there are. */
+/* Extracts the digits at the start of TEXT into OUT, writes their mark at *TO, and advances that. Returns the number of digits. */
 static size_t divide_digits(const char *text, char **to, struct numbers *out)
 {
 	bool zeros = text[0] == '0' && is_digit(text[1]);

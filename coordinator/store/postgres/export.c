@@ -42,12 +42,12 @@ struct export
 	struct sqlite_load *to;
 	const struct move_table *table;
 	int64_t n; /* rows of the table so far; -1: one could not be written */
-	import_fn told;
+	import_fn report;
 	void *arg;
 	char *why;
 };
 
-static void take_row(void *export, const PGresult *row)
+static void export_row(void *export, const PGresult *row)
 {
 	struct export *ex = export;
 	const struct move_table *t = ex->table;
@@ -71,10 +71,10 @@ static int copy_table(struct export *ex, const struct move_table *t)
 	ensure(strlen(t->types) <= COLUMNS_MAX);
 	ex->table = t;
 	ex->n = 0;
-	if (pg_ask(ex->from, t->from, NULL, take_row, ex, ex->why) != PG_DONE || ex->n == -1)
+	if (pg_query(ex->from, t->from, NULL, export_row, ex, ex->why) != PG_DONE || ex->n == -1)
 		return -1;
 	if (t->what)
-		ex->told(ex->arg, t->what, ex->n);
+		ex->report(ex->arg, t->what, ex->n);
 	return 0;
 }
 
@@ -108,18 +108,19 @@ static int check_used(struct pg_session *s, char why[WHY_SIZE])
 {
 	int64_t used = 0;
 
-	if (pg_ask(s, "SELECT 1 FROM object LIMIT 1", NULL, pg_take_number, &used, why) != PG_DONE)
+	if (pg_query(s, "SELECT 1 FROM object LIMIT 1", NULL, pg_read_number, &used, why) !=
+		PG_DONE)
 		return -1;
 	if (!used)
 		snprintf(why, WHY_SIZE, "no coordinator has used this database");
 	return used ? 0 : -1;
 }
 
-/* The session of the state writer holds the lock that keeps coordinators away, so nothing changes meanwhile. */
-int postgres_export(const struct store_place *from, const char *folder, import_fn told, void *arg,
+/* The session of the state writer holds the lock that excludes coordinators, so nothing changes meanwhile. */
+int postgres_export(const struct store_place *from, const char *folder, import_fn report, void *arg,
 	char why[WHY_SIZE])
 {
-	struct export ex = {.told = told, .arg = arg, .why = why};
+	struct export ex = {.report = report, .arg = arg, .why = why};
 	void *backend;
 	int rc = -1;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The tables of both databases have nearly the same columns, so each is a row here: what is read, and into what it is copied. */
+/* The tables of both databases have nearly the same columns, so each table is described by one entry: the query that reads it, and its destination. */
 #include "coordinator/store/postgres/import.h"
 
 #include "coordinator/store/min_version.h"
@@ -106,7 +106,7 @@ static bool flush(struct import *im)
 	return end == PG_DONE;
 }
 
-static bool take_row(void *import, const struct export_value *row)
+static bool import_row(void *import, const struct export_value *row)
 {
 	struct import *im = import;
 	const char *types = im->table->types;
@@ -122,18 +122,18 @@ static bool take_row(void *import, const struct export_value *row)
 
 /* ---- tables */
 
-static int copy_table(struct import *im, import_fn told, void *arg)
+static int copy_table(struct import *im, import_fn report, void *arg)
 {
 	const struct move_table *t = im->table;
 
 	buf_reset(&im->rows);
 	copy_begin(&im->rows);
 	int64_t n = sqlite_export(
-		im->from, t->queue, t->from, (int)strlen(t->types), take_row, im, im->why);
+		im->from, t->queue, t->from, (int)strlen(t->types), import_row, im, im->why);
 	if (n == -1 || !flush(im))
 		return -1;
 	if (t->what)
-		told(arg, t->what, n);
+		report(arg, t->what, n);
 	return 0;
 }
 
@@ -160,18 +160,19 @@ static int make_partitions(struct import *im)
 		       : -1;
 }
 
-static bool take_beat(void *import, const struct export_value *beat)
+static bool import_beat(void *import, const struct export_value *beat)
 {
 	const struct import *im = import;
 
 	const struct sql_value args[] = {sql_int(beat->number)};
 
-	return pg_ask(&im->to->writer[QUEUE_STATE], "UPDATE node SET beat_wall_s = $1 WHERE id = 0",
-		       args, NULL, NULL, im->why) == PG_DONE;
+	return pg_query(&im->to->writer[QUEUE_STATE],
+		       "UPDATE node SET beat_wall_s = $1 WHERE id = 0", args, NULL, NULL,
+		       im->why) == PG_DONE;
 }
 
 /* The first start on SQLite raises user_version to that of 0.3.0, so only a higher one says something about the documents. */
-static bool take_version(void *import, const struct export_value *version)
+static bool import_version(void *import, const struct export_value *version)
 {
 	const struct import *im = import;
 	struct sql_reader content = sqlite_backend.start_reader(im->from);
@@ -181,7 +182,7 @@ static bool take_version(void *import, const struct export_value *version)
 		       im->why) == 0;
 }
 
-/* What is new gets higher numbers than everything that was imported. */
+/* New rows get higher numbers than all imported ones. */
 #define CONTINUE_NUMBERS                                                                           \
 	"UPDATE counter SET n = (SELECT coalesce(max(sequence), 0) FROM event) WHERE name = "      \
 	"'event'; "                                                                                \
@@ -191,19 +192,19 @@ static bool take_version(void *import, const struct export_value *version)
 	"FROM source; "                                                                            \
 	"SELECT setval('result_id', coalesce(max(id), 0) + 1, false) FROM result"
 
-static int copy_all(struct import *im, import_fn told, void *arg)
+static int copy_all(struct import *im, import_fn report, void *arg)
 {
 	int rc = make_partitions(im);
 
 	for (size_t i = 0; rc == 0 && i < import_tables_n; i++) {
 		im->table = &import_tables[i];
-		rc = copy_table(im, told, arg);
+		rc = copy_table(im, report, arg);
 	}
 	if (rc == 0 &&
-		(sqlite_export(im->from, QUEUE_STATE, "SELECT wall_s FROM beat", 1, take_beat, im,
+		(sqlite_export(im->from, QUEUE_STATE, "SELECT wall_s FROM beat", 1, import_beat, im,
 			 im->why) == -1 ||
-			sqlite_export(im->from, QUEUE_STATE, "PRAGMA user_version", 1, take_version,
-				im, im->why) == -1 ||
+			sqlite_export(im->from, QUEUE_STATE, "PRAGMA user_version", 1,
+				import_version, im, im->why) == -1 ||
 			pg_run(&im->to->writer[QUEUE_STATE], CONTINUE_NUMBERS, im->why) != PG_DONE))
 		rc = -1;
 	return rc;
@@ -213,8 +214,8 @@ static int check_empty(struct pg_session *s, char why[WHY_SIZE])
 {
 	int64_t used = 1;
 
-	if (pg_ask(s, "SELECT EXISTS(SELECT 1 FROM object) OR EXISTS(SELECT 1 FROM event)", NULL,
-		    pg_take_number, &used, why) != PG_DONE)
+	if (pg_query(s, "SELECT EXISTS(SELECT 1 FROM object) OR EXISTS(SELECT 1 FROM event)", NULL,
+		    pg_read_number, &used, why) != PG_DONE)
 		return -1;
 	if (used)
 		snprintf(why, WHY_SIZE,
@@ -223,21 +224,21 @@ static int check_empty(struct pg_session *s, char why[WHY_SIZE])
 	return used ? -1 : 0;
 }
 
-static int import_into(struct import *im, import_fn told, void *arg)
+static int import_into(struct import *im, import_fn report, void *arg)
 {
 	struct pg_session *s = &im->to->writer[QUEUE_STATE];
 
 	s->patience_ms = MOVE_PATIENCE_MS;
 	if (check_empty(s, im->why) == -1)
 		return -1;
-	if (pg_run(s, "BEGIN", im->why) == PG_DONE && copy_all(im, told, arg) == 0 &&
+	if (pg_run(s, "BEGIN", im->why) == PG_DONE && copy_all(im, report, arg) == 0 &&
 		pg_run(s, "COMMIT", im->why) == PG_DONE)
 		return 0;
 	pg_roll_back(s);
 	return -1;
 }
 
-/* ---- the key: documents are copied as they are, so both stores have the same */
+/* ---- the key: documents are copied encrypted, so both stores use the same key */
 
 /* A key that is there already stays. */
 static int write_key(const char *file, const struct seal_key *key, char why[WHY_SIZE])
@@ -248,7 +249,7 @@ static int write_key(const char *file, const struct seal_key *key, char why[WHY_
 	return -1;
 }
 
-int postgres_import(const char *folder, const struct store_place *to, import_fn told, void *arg,
+int postgres_import(const char *folder, const struct store_place *to, import_fn report, void *arg,
 	char why[WHY_SIZE])
 {
 	struct import im = {.why = why};
@@ -264,7 +265,7 @@ int postgres_import(const char *folder, const struct store_place *to, import_fn 
 		im.to = store;
 		why[0] = '\0';
 		if (memcmp(key, &im.to->key, sizeof(*key)) == 0)
-			rc = import_into(&im, told, arg);
+			rc = import_into(&im, report, arg);
 		else
 			snprintf(why, WHY_SIZE,
 				"%s differs from %s/state.key: replace it with that one",

@@ -9,14 +9,13 @@
 typedef void (*import_fn)(void *arg, const char *what, int64_t n);
 
 /*
- * Copies everything from FOLDER, which no coordinator may be using, into the empty database at TO. FOLDER stays as it is, but for the schema, which is
- * brought up to date first. All of it is one transaction: after an error the database is as empty as before. -1 and WHY: nothing was imported.
+ * Copies everything from FOLDER, which no coordinator may be using, into the empty database at TO. FOLDER is unchanged, except that its schema is migrated first. All of it is one transaction: after an error the database is as empty as before. -1 and WHY: nothing was imported.
  */
-MUST_CHECK int postgres_import(const char *folder, const struct store_place *to, import_fn told,
+MUST_CHECK int postgres_import(const char *folder, const struct store_place *to, import_fn report,
 	void *arg, char why[WHY_SIZE]);
 
 /* Copies everything from the database at FROM, which no coordinator may be using, into a new store in FOLDER, which has nothing but the same state.key. */
-MUST_CHECK int postgres_export(const struct store_place *from, const char *folder, import_fn told,
+MUST_CHECK int postgres_export(const struct store_place *from, const char *folder, import_fn report,
 	void *arg, char why[WHY_SIZE]);
 
 /* ---- shared by both directions */
@@ -24,7 +23,7 @@ MUST_CHECK int postgres_export(const struct store_place *from, const char *folde
 
 /* TYPES has a letter for each column: 1, 2, 4, 8: an integer of so many bytes; t: text; b: an id or other bytes; s: the document of an object. */
 struct move_table {
-	const char *what; /* the display name; NULL: it is not counted */
+	const char *what; /* the display name; NULL: the table is not reported */
 	enum queue_kind queue;
 	const char *from, *to, *types;
 };

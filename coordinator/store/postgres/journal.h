@@ -33,7 +33,7 @@ struct journal {
 /* Notes that the transaction ATTEMPT is being sent, with those batches of the list FIRST that TAKES_PART accepts. */
 void journal_send(struct journal *j, int64_t attempt, const struct store_batch *first,
 	bool (*takes_part)(const struct store_batch *b));
-/* The database is at NOW. The transaction that was sent is kept if it is the one of NOW, and is dropped otherwise. */
+/* Records that the database is at NOW. The sent transaction is kept if NOW shows it as committed, and is dropped otherwise. */
 void journal_settle(struct journal *j, struct journal_point now);
 /* The oldest transaction after ATTEMPT that the journal still has; NULL: there is none. Borrowed. */
 struct journal_entry *journal_after(const struct journal *j, int64_t attempt);

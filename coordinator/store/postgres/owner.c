@@ -18,14 +18,14 @@
 
 #define OWN_MS   20000 /* the server notices within 15 s that a machine is gone */
 #define PAUSE_US 200000
-#define OWN_LOCK 1000 /* and the number of the node; the lock 1 is that of the migration */
+#define OWN_LOCK 1000 /* plus the number of the node; lock 1 is for the migration */
 
 struct holder {
 	bool free, mine;
 	char name[200]; /* of the session that has the lock, and where it is from */
 };
 
-static void take_holder(void *holder, const PGresult *row)
+static void read_holder(void *holder, const PGresult *row)
 {
 	struct holder *h = holder;
 	const char *name = pg_text(row, 1);
@@ -35,13 +35,13 @@ static void take_holder(void *holder, const PGresult *row)
 	snprintf(h->name, sizeof(h->name), "%s", name ? name : "a session that is not known");
 }
 
-/* Tries to take the lock. If an earlier session of this run has it, that one is ended: nobody waits for its answers any more. */
+/* Tries to take the lock. If an earlier session of this run has it, that one is ended: nobody waits for its responses any more. */
 static int try_lock(struct postgres_store *s, struct holder *out, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 	char *mine = mem_printf("quorate-coordinator %.8s %s", s->place.boot, session->part);
 	const struct sql_value args[] = {sql_text(mine), sql_int(s->node ? OWN_LOCK + s->node : 0)};
-	enum pg_end end = pg_ask(session,
+	enum pg_end end = pg_query(session,
 		"WITH mine AS MATERIALIZED "
 		"(SELECT pg_try_advisory_lock(" LOCK_CLASS ", $2::int) AS free) "
 		"SELECT free, "
@@ -56,7 +56,7 @@ static int try_lock(struct postgres_store *s, struct holder *out, char why[WHY_S
 		"AND classid = " LOCK_CLASS " AND objid = $2::int::oid AND objsubid = 2 "
 		"AND pid <> pg_backend_pid()) l ON true "
 		"LEFT JOIN pg_stat_activity a ON a.pid = l.pid",
-		args, take_holder, out, why);
+		args, read_holder, out, why);
 	free(mine);
 	return end == PG_DONE ? 0 : -1;
 }
@@ -80,7 +80,7 @@ static enum lock lock(struct postgres_store *s, int64_t patience_ms, char why[WH
 	return holder.mine ? LOCK_UNKNOWN : LOCK_OF_ANOTHER;
 }
 
-/* Nobody else may write any more, and nobody stands by. */
+/* Revokes the write access of all other runs, and removes the standbys. */
 #define OWN_ALONE                                                                                  \
 	"DELETE FROM run; UPDATE slot SET owner = NULL, epoch = epoch + 1; "                       \
 	"UPDATE node SET boot = NULL WHERE id <> 0"
@@ -94,7 +94,7 @@ struct start {
 };
 
 /* The numbers of transactions continue those of the run before, so that they also show a loss of its commits. */
-static void take_start(void *start, const PGresult *row)
+static void read_start(void *start, const PGresult *row)
 {
 	struct start *to = start;
 	struct postgres_store *s = to->store;
@@ -118,11 +118,11 @@ int postgres_own(struct postgres_store *s, char why[WHY_SIZE])
 				    pg_run(session, OWN_ALONE, why) != PG_DONE))
 		return -1;
 	/* When the synchronous standby has confirmed this, it also knows that this run has taken over. */
-	if (pg_ask(session,
+	if (pg_query(session,
 		    "UPDATE node SET boot = $1 WHERE id = $2 AND (id = 0 OR boot = $1) "
 		    "RETURNING (SELECT boot FROM node WHERE id = $2), attempt, " SCHEMA_STEPS
 		    ", (SELECT n FROM counter WHERE name = 'event')",
-		    args, take_start, &start, why) != PG_DONE)
+		    args, read_start, &start, why) != PG_DONE)
 		return -1;
 	if (!start.found || session->not_replicated)
 		snprintf(why, WHY_SIZE,
@@ -136,7 +136,7 @@ struct settled {
 	struct journal_point at;
 };
 
-static void take_settled(void *settled, const PGresult *row)
+static void read_settled(void *settled, const PGresult *row)
 {
 	*(struct settled *)settled = (struct settled){true, {pg_int(row, 0), pg_int(row, 1)}};
 }
@@ -145,7 +145,7 @@ static void take_settled(void *settled, const PGresult *row)
  * The row is written, and not only read: when the synchronous standby has confirmed this, it has everything that was committed before.
  * A row that names the run before this one, without a new transaction, is no takeover: the database has lost the start of this run.
  */
-int postgres_return(struct postgres_store *s, struct journal_point *now, char why[WHY_SIZE])
+int postgres_reconnect(struct postgres_store *s, struct journal_point *now, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 	struct settled settled = {0};
@@ -159,11 +159,11 @@ int postgres_return(struct postgres_store *s, struct journal_point *now, char wh
 		pg_close(session);
 		return -1;
 	}
-	enum pg_end end = pg_ask(session,
+	enum pg_end end = pg_query(session,
 		"UPDATE node SET boot = $1 WHERE id = $2 AND (boot = $1 OR id = 0 AND "
 		"coalesce(boot, " NO_BOOT ") = $3 AND attempt <= $4 AND " SCHEMA_STEPS " = $5) "
 		"RETURNING attempt, last_event",
-		args, take_settled, &settled, why);
+		args, read_settled, &settled, why);
 	if (end == PG_DONE && !settled.found)
 		postgres_end_replaced();
 	if (end != PG_DONE || session->not_replicated) {

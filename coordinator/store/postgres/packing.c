@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * Sums up and packs the results of an hour when it is over: some hundred at a time, in the order of monitors and time. The row of the hour in the
- * table packing says how far this has come. It changes in the transaction that stores packs and roll-ups, so each result is counted once, whenever the program is killed.
- *
- * The rows stay until the next hour is packed, too: so a result that a probe repeats is still recognized.
+ * Rolls up and packs the results of an hour when it is over: some hundred at a time, ordered by
+ * monitor and time. The hour's row in the table packing records the progress. It changes in the
+ * transaction that stores packs and roll-ups, so each result is counted once, even if the
+ * process is killed. The result rows stay until the next hour is packed too, so that a result
+ * that a probe repeats is still recognized.
  */
 #include "coordinator/store/postgres/results.h"
 
@@ -58,7 +59,7 @@ static void clear_bins(struct bin *bins)
 
 /* ---- reasons have numbers in roll-ups */
 
-static void take_reason(void *store, const PGresult *row)
+static void cache_reason(void *store, const PGresult *row)
 {
 	struct postgres_store *s = store;
 	int64_t number = pg_int(row, 0);
@@ -85,12 +86,13 @@ static enum pg_end number_reason(
 	if (*number)
 		return PG_DONE;
 	const struct sql_value args[] = {sql_text(code)};
-	enum pg_end end = pg_ask(session,
+	enum pg_end end = pg_query(session,
 		"INSERT INTO reason SELECT 1 + coalesce(max(number), 0), $1::text FROM reason "
 		"HAVING coalesce(max(number), 0) < 4095 ON CONFLICT(code) DO NOTHING",
 		args, NULL, NULL, why);
 	if (end == PG_DONE)
-		end = pg_ask(session, "SELECT number, code FROM reason", NULL, take_reason, s, why);
+		end = pg_query(
+			session, "SELECT number, code FROM reason", NULL, cache_reason, s, why);
 	*number = find_reason(s, code);
 	return end;
 }
@@ -112,9 +114,9 @@ static enum pg_end count_row(struct postgres_store *s, struct bin **bins,
 	return end;
 }
 
-/* ---- what is stored already is added to what was read */
+/* ---- merging with the stored roll-ups */
 
-/* A stored roll-up that is damaged counts nothing. */
+/* A damaged stored roll-up is ignored. */
 static void add_stored(void *rollup, const PGresult *row)
 {
 	struct rollup stored = {0};
@@ -142,13 +144,13 @@ static enum pg_end read_stored(struct pg_session *s, struct bin *bins, char why[
 			"$3 AND region = $4",
 			args);
 	}
-	if (rc == -1 || pg_sent(s) == -1) {
+	if (rc == -1 || pg_send_commit(s) == -1) {
 		pg_lose(s, why);
 		return PG_LOST;
 	}
 	for (struct bin *bin = bins; bin && end == PG_DONE; bin = bin->hh.next)
-		end = pg_take(s, add_stored, &bin->rollup, why);
-	return pg_land(s, end, why);
+		end = pg_read_result(s, add_stored, &bin->rollup, why);
+	return pg_end_pipeline(s, end, why);
 }
 
 /* ---- writing */
@@ -186,7 +188,7 @@ static int send_pack(struct pg_session *s, int64_t day, const struct result_row 
 	return rc;
 }
 
-/* How far the packing of an hour has come. */
+/* The progress of packing an hour. */
 struct progress {
 	int64_t hour, started_wall_ms, id;
 	struct id monitor;
@@ -228,18 +230,18 @@ static enum pg_end write_all(struct pg_session *s, int64_t day, const struct res
 	}
 	for (const struct bin *bin = bins; bin && rc == 0; bin = bin->hh.next, sent++)
 		rc = send_bin(s, bin);
-	if (rc == -1 || pg_sent(s) == -1) {
+	if (rc == -1 || pg_send_commit(s) == -1) {
 		pg_lose(s, why);
 		return PG_LOST;
 	}
 	for (int i = 0; i <= sent && end == PG_DONE; i++)
-		end = pg_take(s, NULL, NULL, why);
-	return pg_land(s, end, why);
+		end = pg_read_result(s, NULL, NULL, why);
+	return pg_end_pipeline(s, end, why);
 }
 
 /* ---- the next results */
 
-static void take_progress(void *progress, const PGresult *row)
+static void read_progress(void *progress, const PGresult *row)
 {
 	*(struct progress *)progress = (struct progress){.hour = pg_int(row, 0),
 		.monitor = pg_id(row, 1),
@@ -247,15 +249,15 @@ static void take_progress(void *progress, const PGresult *row)
 		.id = pg_int(row, 3)};
 }
 
-/* Reads the next rows, and moves PROGRESS behind them. */
+/* Reads the next rows, and advances P past them. */
 static enum pg_end read_rows(
 	struct pg_session *s, struct progress *p, struct result_rows *rows, char why[WHY_SIZE])
 {
 	const struct sql_value args[] = {sql_int(p->hour), sql_int(ROWS_AT_ONCE)};
-	enum pg_end end = pg_ask(s,
+	enum pg_end end = pg_query(s,
 		SELECT_RESULTS "AND p.hour = $1 AND r.hour = $1 "
 			       "ORDER BY r.monitor, r.started_wall_ms, r.id LIMIT $2",
-		args, result_rows_take, rows, why);
+		args, result_rows_add, rows, why);
 	p->done = rows->n < ROWS_AT_ONCE;
 	if (end != PG_DONE || rows->n == 0)
 		return end;
@@ -300,10 +302,10 @@ bool postgres_roll_up(void *backend, int64_t now_wall_ms)
 	const struct sql_value args[] = {
 		sql_int(s->hour_ends_at_ms ? s->hour : now_wall_ms / HOUR_MS)};
 
-	if (pg_ask(session,
+	if (pg_query(session,
 		    "SELECT hour, monitor, started_wall_ms, id FROM packing WHERE NOT done AND "
 		    "hour < $1 ORDER BY hour LIMIT 1",
-		    args, take_progress, &next, why) != PG_DONE ||
+		    args, read_progress, &next, why) != PG_DONE ||
 		next.hour == 0)
 		return false;
 	if (day != s->day &&

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Answers with the results of a monitor: those that have rows, and those of packs. Packs are read from the newest on, until what is left
- * cannot belong to the page.
+ * Queries a page of a monitor's results, from rows and from packs. Packs are read newest first,
+ * until the rest cannot belong to the page.
  */
 #include "coordinator/store/postgres/results.h"
 #include "coordinator/store/result_page.h"
 
-static void take_pack(void *page, const PGresult *row)
+static void add_pack_to_page(void *page, const PGresult *row)
 {
 	struct result_page *p = page;
 	size_t size_bytes;
@@ -27,11 +27,11 @@ static enum pg_end read_rows(struct pg_session *s, struct result_page *p, char w
 	const struct sql_value args[] = {sql_id(&f->monitor), sql_int(f->from_wall_ms),
 		sql_int(f->to_wall_ms), sql_int(f->after_started_wall_ms), sql_int(f->after_row),
 		sql_int((int64_t)p->limit)};
-	enum pg_end end = pg_ask(s,
+	enum pg_end end = pg_query(s,
 		SELECT_RESULTS "AND r.monitor = $1 AND r.started_wall_ms BETWEEN $2 AND $3 "
 			       "AND (r.started_wall_ms, r.id) < ($4, $5) "
 			       "ORDER BY r.started_wall_ms DESC, r.id DESC LIMIT $6",
-		args, result_rows_take, &rows, why);
+		args, result_rows_add, &rows, why);
 	if (end == PG_DONE)
 		end = result_rows_drop_packed(s, &rows, why);
 	for (size_t i = 0; i < rows.n; i++)
@@ -41,7 +41,7 @@ static enum pg_end read_rows(struct pg_session *s, struct result_page *p, char w
 	return end;
 }
 
-/* The answer is read row by row, so that what is not needed is not kept. */
+/* The response is read row by row, so that unneeded packs are not kept in memory. */
 static enum pg_end read_packs(struct pg_session *s, struct result_page *p, char why[WHY_SIZE])
 {
 	const struct result_filter *f = p->filter;
@@ -50,19 +50,19 @@ static enum pg_end read_packs(struct pg_session *s, struct result_page *p, char 
 	const struct sql_value args[] = {
 		sql_id(&f->monitor), sql_int(f->from_wall_ms), sql_int(to_wall_ms)};
 
-	return pg_ask(s,
+	return pg_query(s,
 		"SELECT content, to_wall_ms FROM pack WHERE monitor = $1 AND to_wall_ms >= $2 "
 		"AND from_wall_ms <= $3 ORDER BY to_wall_ms DESC",
-		args, take_pack, p, why);
+		args, add_pack_to_page, p, why);
 }
 
-/* ---- the answer names probes */
+/* ---- mapping sources to probes */
 
 struct probes {
 	json_t *of_source; /* the id of the probe, by the number of the source */
 };
 
-static void take_probe(void *probes, const PGresult *row)
+static void read_probe_row(void *probes, const PGresult *row)
 {
 	char number[24], text[ID_TEXT_SIZE];
 	struct id probe = pg_id(row, 1);
@@ -84,8 +84,8 @@ static enum pg_end read_probes(
 			continue;
 		const struct sql_value args[] = {sql_int(p->found[i].source)};
 
-		end = pg_ask(s, "SELECT id, probe FROM source WHERE id = $1", args, take_probe, out,
-			why);
+		end = pg_query(s, "SELECT id, probe FROM source WHERE id = $1", args,
+			read_probe_row, out, why);
 	}
 	return end;
 }
@@ -109,7 +109,7 @@ static json_t *list_of(const struct result_page *p, const struct probes *probes)
 	return list;
 }
 
-/* All parts are read as they stood at one moment: otherwise a result could be in neither while it is being packed. */
+/* All parts are read from one snapshot; otherwise a result that is being packed could be missed. */
 json_t *postgres_query_results(
 	struct postgres_store *s, const struct result_filter *filter, int limit)
 {

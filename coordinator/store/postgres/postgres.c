@@ -23,7 +23,7 @@
 
 /* ---- address and password */
 
-/* Whether ADDRESS names a password, which would stand in configuration and logs. -1 and WHY: it does, or is no address. */
+/* Rejects an ADDRESS with a password, which would appear in the configuration and in logs. -1 and WHY: it has one, or is invalid. */
 static int check_address(const char *address, char why[WHY_SIZE])
 {
 	char *wrong = NULL;
@@ -62,14 +62,14 @@ static int read_password(struct pg_place *place, const char *file, char why[WHY_
 
 /* ---- the key */
 
-static const char known[] = "quorate"; /* stands encrypted in the only row of the table seal */
+static const char known[] = "quorate"; /* stored encrypted in the only row of the table seal */
 
 struct sealed_row {
-	const struct seal_key *key; /* NULL: only whether there is a row is of interest */
+	const struct seal_key *key; /* NULL: only check whether the row exists */
 	bool found, fits;
 };
 
-static void take_seal(void *sealed, const PGresult *row)
+static void check_seal_row(void *sealed, const PGresult *row)
 {
 	struct sealed_row *r = sealed;
 	char text[sizeof(known)];
@@ -88,7 +88,7 @@ static int write_seal(struct postgres_store *s, char why[WHY_SIZE])
 	seal(&s->key, "seal", 4, known, sizeof(known), sealed);
 	const struct sql_value args[] = {sql_bytes(sealed, sizeof(sealed))};
 
-	return pg_ask(&s->opener, "INSERT INTO seal VALUES(1, $1)", args, NULL, NULL, why) ==
+	return pg_query(&s->opener, "INSERT INTO seal VALUES(1, $1)", args, NULL, NULL, why) ==
 			       PG_DONE
 		       ? 0
 		       : -1;
@@ -121,14 +121,15 @@ int postgres_open_key(struct postgres_store *s, const char *file, char why[WHY_S
 {
 	struct sealed_row row = {0};
 
-	if (pg_ask(&s->opener, "SELECT document FROM seal", NULL, take_seal, &row, why) !=
+	if (pg_query(&s->opener, "SELECT document FROM seal", NULL, check_seal_row, &row, why) !=
 			PG_DONE ||
 		load_key(s, file, !row.found, why) == -1)
 		return -1;
 	if (!row.found)
 		return write_seal(s, why);
 	row.key = &s->key;
-	if (pg_ask(&s->opener, "SELECT document FROM seal", NULL, take_seal, &row, why) != PG_DONE)
+	if (pg_query(&s->opener, "SELECT document FROM seal", NULL, check_seal_row, &row, why) !=
+		PG_DONE)
 		return -1;
 	if (!row.fits)
 		snprintf(why, WHY_SIZE,
@@ -137,9 +138,9 @@ int postgres_open_key(struct postgres_store *s, const char *file, char why[WHY_S
 	return row.fits ? 0 : -1;
 }
 
-/* ---- what the server promises */
+/* ---- the server's durability */
 
-static void take_standby(void *why, const PGresult *row)
+static void warn_of_no_standby(void *why, const PGresult *row)
 {
 	if (pg_int(row, 0) != 0)
 		snprintf(why, WHY_SIZE,
@@ -155,7 +156,7 @@ static void take_standby(void *why, const PGresult *row)
 	"WHERE current_setting('synchronous_commit') IN ('off', 'local', 'remote_write')"
 #define SETUP_READER "SET default_transaction_read_only = on"
 
-/* A run that shares the database was named when it joined the others (runs.c). */
+/* A run that shares the database got its id when it joined the others (runs.c). */
 static void name_run(struct postgres_store *s, const struct store_run *run)
 {
 	char text[ID_TEXT_SIZE];
@@ -236,8 +237,8 @@ bool postgres_is_blank(const struct store_place *place)
 	if (!s)
 		return false;
 	bool responded =
-		pg_ask(&s->opener, "SELECT (to_regclass('quorate.seal') IS NULL)::int::bigint",
-			NULL, pg_take_number, &is_blank, ignored) == PG_DONE;
+		pg_query(&s->opener, "SELECT (to_regclass('quorate.seal') IS NULL)::int::bigint",
+			NULL, pg_read_number, &is_blank, ignored) == PG_DONE;
 	postgres_free(s);
 	return responded && is_blank;
 }
@@ -279,7 +280,7 @@ static bool rewrite_receivers(struct postgres_store *s, const json_t *document, 
 	const struct sql_value args[] = {
 		sql_bytes(sealed, strlen(text) + SEAL_ROOM), sql_int(STORE_RECEIVERS), sql_id(&id)};
 	enum pg_end end =
-		pg_ask(&s->opener, "UPDATE object SET document = $1 WHERE kind = $2 AND id = $3",
+		pg_query(&s->opener, "UPDATE object SET document = $1 WHERE kind = $2 AND id = $3",
 			args, NULL, NULL, why);
 
 	free(sealed);
@@ -299,7 +300,7 @@ static int lower_recorded_version(struct postgres_store *s, char why[WHY_SIZE])
 	for (size_t i = 0; ok && i < json_array_size(rewrites); i++)
 		ok = rewrite_receivers(s, json_array_get(rewrites, i), why);
 	json_decref(rewrites);
-	return ok && pg_ask(&s->opener, "UPDATE min_version SET version = $1", args, NULL, NULL,
+	return ok && pg_query(&s->opener, "UPDATE min_version SET version = $1", args, NULL, NULL,
 			     why) == PG_DONE
 		       ? 0
 		       : -1;
@@ -315,8 +316,8 @@ int postgres_lower_version(const struct store_place *place, char why[WHY_SIZE])
 		return -1;
 	/* Every coordinator holds this lock, alone or shared (owner.c). */
 	if (load_key(s, place->key_file, false, why) == 0 &&
-		pg_ask(&s->opener, "SELECT pg_try_advisory_lock(" LOCK_CLASS ", 0)::int::bigint",
-			NULL, pg_take_number, &unused, why) == PG_DONE)
+		pg_query(&s->opener, "SELECT pg_try_advisory_lock(" LOCK_CLASS ", 0)::int::bigint",
+			NULL, pg_read_number, &unused, why) == PG_DONE)
 		rc = unused ? lower_recorded_version(s, why) : 1;
 	postgres_free(s);
 	return rc;
@@ -342,8 +343,8 @@ static int postgres_open(void **out, const struct store_place *place, char why[W
 		return -1;
 	if (postgres_own(s, why) == -1 || postgres_open_key(s, place->key_file, why) == -1 ||
 		settle_version(s, why) == -1 ||
-		pg_ask(&s->opener, "SELECT current_setting('synchronous_standby_names') = ''", NULL,
-			take_standby, why, why) != PG_DONE) {
+		pg_query(&s->opener, "SELECT current_setting('synchronous_standby_names') = ''",
+			NULL, warn_of_no_standby, why, why) != PG_DONE) {
 		postgres_free(s);
 		return -1;
 	}

@@ -3,8 +3,7 @@
  * What the files of the PostgreSQL backend share. Everything is in the schema "quorate" of one database. Each thread of the store has a
  * session of its own.
  *
- * One coordinator at a time may change state: the session of its state writer holds an advisory lock, and the row of the table node has the
- * random name of its run. Every transaction that changes state checks this row before it commits.
+ * One coordinator at a time may change state: the session of its state writer holds an advisory lock, and the row of the table node has the random id of its run. Every transaction that changes state checks this row before it commits.
  */
 #ifndef QUORATE_STORE_POSTGRES_H
 #define QUORATE_STORE_POSTGRES_H
@@ -22,21 +21,21 @@ struct postgres_store {
 	struct id boot;
 	int node; /* the row of the table node that this run may write; 0: it uses the database alone */
 	struct seal_key key; /* encrypts documents of objects; does not change after open */
-	/* Sessions, each for one thread. The opener is for the thread that opens the store and walks through it at the start. */
+	/* Sessions, each for one thread. The opener is for the thread that opens the store and loads it at the start. */
 	struct pg_session opener, writer[QUEUE_COUNT], reader[QUEUE_COUNT];
 	int64_t attempt; /* the number of the newest transaction of the state writer */
 	struct journal journal;
 	struct lost_commits lost; /* since postgres_take_loss() */
 	bool went_backwards;      /* also since postgres_take_loss() */
-	/* What this run has found at its start. A database that goes back that far has it again. */
+	/* What this run found at its start. A database that goes back that far has these values again. */
 	struct {
 		struct id boot;
 		int64_t attempt, schema_steps;
 	} found;
 	/* of the results writer */
-	int64_t connection;            /* the one in which hour, day and reason were learnt */
-	int64_t hour, hour_ends_at_ms; /* the partition into which results come; 0: none yet */
-	int64_t day;                   /* the partition into which packs come */
+	int64_t connection;            /* the connection in which hour, day and reason were read */
+	int64_t hour, hour_ends_at_ms; /* the partition for new results; 0: none yet */
+	int64_t day;                   /* the partition for new packs */
 	struct pg_source *sources;     /* uthash: the numbers of probes and their boots */
 	char *reason[ROLLUP_REASON_MAX + 1]; /* the codes that have a number in roll-ups */
 };
@@ -53,7 +52,7 @@ MUST_CHECK int postgres_open_key(struct postgres_store *s, const char *file, cha
 MUST_CHECK int postgres_migrate(struct pg_session *s, char why[WHY_SIZE]);
 /* The minimum version of the database (min_version.h). -1 and WHY: this program is older, or the query failed. */
 MUST_CHECK int postgres_min_version(struct pg_session *s, char why[WHY_SIZE]);
-/* What the tables record as their demands. They may lack steps, as after an upgrade that failed. */
+/* The requirements that the tables record. They may lack schema steps, as after a failed upgrade. */
 struct store_level;
 MUST_CHECK int postgres_recorded_level(
 	struct pg_session *s, struct store_level *out, char why[WHY_SIZE]);
@@ -62,13 +61,13 @@ MUST_CHECK int postgres_require_version(
 	struct pg_session *s, const struct sql_reader *content, int recorded, char why[WHY_SIZE]);
 
 /* ---- owner.c: which coordinator may write */
-/* Makes sure that this run may write. -1 and WHY: another coordinator works on this database. */
+/* Makes sure that this run may write. -1 and WHY: another coordinator is active on this database. */
 MUST_CHECK int postgres_own(struct postgres_store *s, char why[WHY_SIZE]);
 /*
  * Reconnects the state writer's lost session, and takes the lock. NOW receives the position of the last
  * committed transaction. If another coordinator has taken over meanwhile, the process exits.
  */
-MUST_CHECK int postgres_return(
+MUST_CHECK int postgres_reconnect(
 	struct postgres_store *s, struct journal_point *now, char why[WHY_SIZE]);
 /* Exits immediately: another coordinator has taken over, and this one must not send anything more. */
 NORETURN void postgres_end_replaced(void);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Writes results with COPY, into the partition of the present hour. Nothing here looks for repeats: whoever reads leaves them out, and so does
- * packing. Therefore a group whose answer was lost is simply written again.
+ * Writes results with COPY, into the partition of the current hour. Duplicates are not detected
+ * here: readers and packing skip them. So a group whose response was lost is simply written
+ * again.
  */
 #include "coordinator/store/postgres/copy.h"
 #include "coordinator/store/postgres/results.h"
@@ -49,7 +50,7 @@ struct pg_source {
 	UT_hash_handle hh;
 	struct id key[2]; /* probe, boot */
 	int64_t number;
-	int64_t connection; /* the one in which the number was learnt */
+	int64_t connection; /* the connection in which the number was read */
 	char *region;       /* owned; NULL: not known */
 };
 
@@ -70,7 +71,7 @@ struct region_search {
 	char *region; /* owned */
 };
 
-static void take_region(void *search, const PGresult *row)
+static void read_probe_region(void *search, const PGresult *row)
 {
 	struct region_search *to = search;
 	size_t size_bytes;
@@ -82,7 +83,7 @@ static void take_region(void *search, const PGresult *row)
 	json_decref(document);
 }
 
-/* The region is where the probe is now, and stays with what it reports until its next start. It is remembered, because a database that
+/* A source keeps the probe's current region until the probe restarts. It is remembered, because a database that
  * went backwards may lack the probe for a moment. */
 static int add_source(struct postgres_store *s, struct pg_source *source, char why[WHY_SIZE])
 {
@@ -91,8 +92,9 @@ static int add_source(struct postgres_store *s, struct pg_source *source, char w
 	static const struct id witness = STORE_WITNESS_ID;
 	struct region_search search = {.store = s, .probe = &key[0]};
 	const struct sql_value find[] = {sql_int(STORE_PROBE), sql_id(&key[0])};
-	enum pg_end end = pg_ask(session, "SELECT document FROM object WHERE kind = $1 AND id = $2",
-		find, take_region, &search, why);
+	enum pg_end end =
+		pg_query(session, "SELECT document FROM object WHERE kind = $1 AND id = $2", find,
+			read_probe_region, &search, why);
 	if (id_equal(&key[0], &witness))
 		mem_set(&search.region, STORE_WITNESS_REGION);
 	if (!source->region)
@@ -101,10 +103,10 @@ static int add_source(struct postgres_store *s, struct pg_source *source, char w
 		sql_id(&key[0]), sql_id(&key[1]), sql_text(source->region ? source->region : "")};
 
 	if (end == PG_DONE)
-		end = pg_ask(session,
+		end = pg_query(session,
 			"INSERT INTO source(probe, boot, region) VALUES($1, $2, $3) "
 			"ON CONFLICT(probe, boot) DO UPDATE SET boot = excluded.boot RETURNING id",
-			args, pg_take_number, &source->number, why);
+			args, pg_read_number, &source->number, why);
 	free(search.region);
 	return end == PG_DONE ? 0 : -1;
 }
@@ -151,7 +153,7 @@ static int purge(struct postgres_store *s, const struct id *monitor, char why[WH
 {
 	const struct sql_value args[] = {sql_id(monitor)};
 
-	return pg_ask(&s->writer[QUEUE_RESULTS],
+	return pg_query(&s->writer[QUEUE_RESULTS],
 		       "WITH results AS (DELETE FROM result WHERE monitor = $1), "
 		       "packs AS (DELETE FROM pack WHERE monitor = $1) DELETE FROM rollup WHERE monitor = $1",
 		       args, NULL, NULL, why) == PG_DONE
@@ -197,8 +199,7 @@ int postgres_open_results(struct postgres_store *s, char why[WHY_SIZE])
 }
 
 /*
- * A partition is for an hour of this program's time. Its number is the hour since 1970, but never one that is already being packed: so a
- * clock that was set back brings no result into a partition that nobody reads any more.
+ * A partition is for an hour of this program's time. Its number is the hour since 1970, but never one that is already being packed: so after the clock was set back, no result goes into a partition that nobody reads any more.
  */
 static int begin_hour(struct postgres_store *s, char why[WHY_SIZE])
 {
@@ -207,10 +208,10 @@ static int begin_hour(struct postgres_store *s, char why[WHY_SIZE])
 
 	if (clock_now_ms() < s->hour_ends_at_ms)
 		return 0;
-	if (pg_ask(session,
+	if (pg_query(session,
 		    "SELECT coalesce(max(hour + CASE WHEN done OR id > 0 THEN 1 ELSE 0 END), 0) "
 		    "FROM packing",
-		    NULL, pg_take_number, &free_hour, why) != PG_DONE)
+		    NULL, pg_read_number, &free_hour, why) != PG_DONE)
 		return -1;
 	free_hour = s->hour + 1 > free_hour && s->hour ? s->hour + 1 : free_hour;
 	hour = free_hour > hour ? free_hour : hour;
@@ -243,7 +244,7 @@ static int commit_once(
 	return pg_replicated(session, why) ? rc : -1;
 }
 
-/* A session that was idle while the server was restarted is noticed by its next commit, which is made once more. */
+/* If the server restarted while the session was idle, the next commit fails, so it is retried once. */
 int postgres_commit_results(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
 {
 	const struct pg_session *session = &s->writer[QUEUE_RESULTS];

@@ -16,7 +16,7 @@
 struct result_row {
 	struct packed_result result; /* its document is owned */
 	struct id monitor, probe;
-	int64_t hour; /* in which it came */
+	int64_t hour; /* of its arrival */
 	char region[NAME_MAX_BYTES + 1];
 };
 struct result_rows {
@@ -32,7 +32,7 @@ struct result_rows {
 	"WHERE NOT p.done AND NOT EXISTS (SELECT 1 FROM result o WHERE o.monitor = r.monitor "     \
 	"AND o.started_wall_ms = r.started_wall_ms AND o.source = r.source "                       \
 	"AND o.sequence = r.sequence AND o.id < r.id) "
-void result_rows_take(void *rows, const PGresult *row); /* a pg_row_fn */
+void result_rows_add(void *rows, const PGresult *row); /* a pg_row_fn */
 void result_rows_clear(struct result_rows *rows);
 /* Removes the results that a probe has repeated after the row of the first one was gone: packs have them. */
 MUST_CHECK enum pg_end result_rows_drop_packed(

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Removes what is kept no longer. Of state these are some hundred rows at a time. Results go with whole partitions: the rows of an hour when the next
- * hour is packed, and the packs of a day when all of them are old, or when results take too much room.
+ * Removes expired data. State is removed some hundred rows at a time. Results are removed as
+ * whole partitions: the rows of an hour when the next hour is packed, and the packs of a day
+ * when all of them have expired, or when results use too much space.
  */
 #include "coordinator/store/postgres/results.h"
 
@@ -22,7 +23,7 @@ static int64_t number_of(struct pg_session *s, const char *sql, int64_t paramete
 	char why[WHY_SIZE];
 	const struct sql_value args[] = {sql_int(parameter)};
 
-	return pg_ask(s, sql, args, pg_take_number, &number, why) == PG_DONE ? number : -1;
+	return pg_query(s, sql, args, pg_read_number, &number, why) == PG_DONE ? number : -1;
 }
 
 /* ---- state */
@@ -41,7 +42,7 @@ static bool prune_state(struct postgres_store *s, const struct expiry *expiry)
 	for (size_t i = 0; n == 0 && i < ARRAY_LEN(sql); i++) {
 		const struct sql_value args[] = {sql_int(PRUNE_ROWS), sql_int(cutoff_wall_ms[i])};
 
-		if (pg_ask(&s->writer[QUEUE_STATE], sql[i], args, count_rows, &n, why) != PG_DONE)
+		if (pg_query(&s->writer[QUEUE_STATE], sql[i], args, count_rows, &n, why) != PG_DONE)
 			return false;
 	}
 	return n > 0;
@@ -69,12 +70,12 @@ static bool drop_partition(struct pg_session *s, const char *table, const char *
 	return number_of(s, sql, number) == 0;
 }
 
-/* The room of packs. The rows of the last hours come on top: they cannot be removed before they are packed. */
+/* The size of the packs. The rows of the last hours are not counted, because they cannot be removed before they are packed. */
 #define ROOM                                                                                       \
 	"SELECT coalesce(sum(pg_total_relation_size(inhrelid)), 0)::bigint FROM pg_inherits "      \
 	"WHERE inhparent = 'pack'::regclass AND $1::int = 0"
 
-/* The oldest day that is kept no longer; -1: none is. The present day is not removed because of its size: this would leave nothing. */
+/* The oldest day that has expired; -1: none is. The present day is not removed because of its size: this would leave nothing. */
 static int64_t old_day(struct pg_session *s, const struct expiry *expiry)
 {
 	int64_t oldest = number_of(s, "SELECT min(day) FROM pack_day WHERE $1::int = 0", 0);
@@ -116,9 +117,9 @@ bool postgres_prune(void *backend, enum queue_kind queue, const struct expiry *e
 	return queue == QUEUE_STATE ? prune_state(backend, expiry) : prune_results(backend, expiry);
 }
 
-/* ---- room */
+/* ---- disk space */
 
-/* The disk is the server's, and nobody here can see it. */
+/* The disk is the server's, and cannot be measured from here. */
 int postgres_space(void *backend UNUSED, struct disk_space *out)
 {
 	*out = (struct disk_space){0};

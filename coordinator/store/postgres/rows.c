@@ -14,7 +14,7 @@ enum {
 	COLUMN_REGION
 };
 
-void result_rows_take(void *arg, const PGresult *row)
+void result_rows_add(void *arg, const PGresult *row)
 {
 	struct result_rows *rows = arg;
 
@@ -45,7 +45,7 @@ void result_rows_clear(struct result_rows *rows)
 
 /* ---- repeats */
 
-/* A partition is dropped when the next one is packed. So only a result that came later than that can be a repeat without a row of the first one. */
+/* A partition is dropped when the next one is packed. So only a result that arrived later than that can duplicate one that no longer has a row. */
 static bool may_be_packed(const struct result_row *r)
 {
 	return r->result.member[PACKED_LATE] &&
@@ -98,7 +98,7 @@ static enum pg_end search_packs(
 	const struct sql_value args[] = {
 		sql_id(&rows->row[i].monitor), sql_int(from_wall_ms), sql_int(to_wall_ms)};
 
-	return pg_ask(s,
+	return pg_query(s,
 		"SELECT content FROM pack WHERE monitor = $1 AND to_wall_ms >= $2 AND from_wall_ms "
 		"<= $3",
 		args, search_pack, &search, why);

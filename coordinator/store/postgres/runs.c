@@ -14,19 +14,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ANSWER_MS 2000
-/* A coordinator that uses the database alone has this lock for itself, see owner.c. */
+#define BEAT_TIMEOUT_MS 2000
+/* A coordinator that uses the database alone holds the lock of share_database() exclusively, see owner.c. */
 #define SETUP "SET synchronous_commit = off; SELECT share_database()"
 
 struct runs {
-	struct postgres_store *store; /* only its address, key and name are used */
+	struct postgres_store *store; /* only its address, key and run id are used */
 	struct pg_session session;
 	struct store_run me;
 };
 
 /* ---- joining and leaving */
 
-static void take_node(void *node, const PGresult *row)
+static void read_node(void *node, const PGresult *row)
 {
 	*(int *)node = (int)pg_int(row, 0);
 }
@@ -37,9 +37,9 @@ static int add_run(struct runs *r, const char *address, char why[WHY_SIZE])
 		sql_text(version_of_build), sql_int(min_version_accepted())};
 
 	/* The setting is for the trigger admit, see schema.c. */
-	return pg_ask(&r->session,
+	return pg_query(&r->session,
 		       "SELECT join_runs($1, $2, $3) FROM set_config('quorate.reads', $4::int::text, true)",
-		       args, take_node, &r->me.node, why) == PG_DONE
+		       args, read_node, &r->me.node, why) == PG_DONE
 		       ? 0
 		       : -1;
 }
@@ -59,7 +59,7 @@ int runs_join(
 		.part = "beats",
 		.setup = SETUP,
 		.may_open = true,
-		.patience_ms = ANSWER_MS};
+		.patience_ms = BEAT_TIMEOUT_MS};
 	int rc = postgres_migrate(&r->store->opener, why);
 	if (rc == 0)
 		rc = postgres_open_key(r->store, place->key_file, why);
@@ -81,9 +81,9 @@ void runs_leave(struct runs *r)
 	const struct sql_value args[] = {sql_id(&r->me.boot)};
 
 	r->session.may_open =
-		false; /* a program that ends does not wait for a database that is away */
+		false; /* an exiting process does not wait for an unreachable database */
 	if (r->me.node)
-		(void)!pg_ask(&r->session, "SELECT leave_runs($1)", args, NULL, NULL, ignored);
+		(void)!pg_query(&r->session, "SELECT leave_runs($1)", args, NULL, NULL, ignored);
 	pg_close(&r->session);
 	postgres_free(r->store);
 	free(r);
@@ -97,9 +97,9 @@ const struct store_run *runs_me(const struct runs *r)
 /* ---- beats */
 
 /* A row of the table run has the number -1, others that of their slot. */
-static void take_row(void *answer, const PGresult *row)
+static void read_beat_row(void *answer, const PGresult *row)
 {
-	struct runs_answer *a = answer;
+	struct runs_response *a = answer;
 	int64_t number = pg_int(row, 0), n = pg_int(row, 2), since_wall_ms = pg_int(row, 3);
 	int i = a->table.n_runs;
 
@@ -121,19 +121,19 @@ static void take_row(void *answer, const PGresult *row)
 #define SINCE     "(extract(epoch FROM since) * 1000)::bigint"
 #define RUN_FACTS "-1, boot, beat, " SINCE ", address, version, obstacle"
 
-/* The own row comes from the update. If another coordinator removes it at this moment, it is not in the answer. */
-int runs_beat(struct runs *r, bool raises, const char *obstacle, struct runs_answer *out,
+/* This run's row comes from the UPDATE. If another coordinator removes it at this moment, it is missing from the response. */
+int runs_beat(struct runs *r, bool raises, const char *obstacle, struct runs_response *out,
 	char why[WHY_SIZE])
 {
 	memset(out, 0, sizeof(*out));
 	const struct sql_value args[] = {sql_id(&r->me.boot), sql_text(obstacle), sql_int(raises)};
 
-	return pg_ask(&r->session,
+	return pg_query(&r->session,
 		       "WITH me AS (UPDATE run SET beat = beat + $3, obstacle = $2 WHERE boot = $1 "
 		       "RETURNING *) SELECT " RUN_FACTS " FROM me "
 		       "UNION ALL SELECT " RUN_FACTS " FROM run WHERE boot <> $1 "
 		       "UNION ALL SELECT id, owner, epoch, " SINCE ", NULL, NULL, NULL FROM slot",
-		       args, take_row, out, why) == PG_DONE
+		       args, read_beat_row, out, why) == PG_DONE
 		       ? 0
 		       : -1;
 }
@@ -156,7 +156,7 @@ static int send_moves(struct runs *r, const struct lease_moves *m)
 
 		rc = pg_send(&r->session, "SELECT move_slot($1::int, $2, $3)", args);
 	}
-	return rc == 0 ? pg_sent(&r->session) : -1;
+	return rc == 0 ? pg_send_commit(&r->session) : -1;
 }
 
 int runs_move(struct runs *r, const struct lease_moves *m, char why[WHY_SIZE])
@@ -169,8 +169,8 @@ int runs_move(struct runs *r, const struct lease_moves *m, char why[WHY_SIZE])
 		return -1;
 	}
 	for (int i = m->n_gone + m->n_slots; i > 0 && end == PG_DONE; i--)
-		end = pg_take(&r->session, NULL, NULL, why);
-	return pg_land(&r->session, end, why) == PG_DONE ? 0 : -1;
+		end = pg_read_result(&r->session, NULL, NULL, why);
+	return pg_end_pipeline(&r->session, end, why) == PG_DONE ? 0 : -1;
 }
 
 /* ---- files */
@@ -186,7 +186,7 @@ static int put_sealed(
 
 	seal(&r->store->key, name, strlen(name), text, size_bytes, sealed);
 	const struct sql_value args[] = {sql_text(name), sql_bytes(sealed, size_bytes + SEAL_ROOM)};
-	enum pg_end end = pg_ask(&r->session, sql, args, NULL, NULL, why);
+	enum pg_end end = pg_query(&r->session, sql, args, NULL, NULL, why);
 
 	free(sealed);
 	return end == PG_DONE ? 0 : -1;
@@ -205,7 +205,7 @@ struct sealed_file {
 	char *text;
 };
 
-static void take_file(void *file, const PGresult *row)
+static void unseal_file_row(void *file, const PGresult *row)
 {
 	struct sealed_file *f = file;
 	size_t size_bytes;
@@ -227,8 +227,8 @@ char *runs_get_file(struct runs *r, const char *name)
 	char ignored[WHY_SIZE];
 	const struct sql_value args[] = {sql_text(name)};
 
-	(void)!pg_ask(&r->session, "SELECT document FROM shared_file WHERE name = $1", args,
-		take_file, &file, ignored);
+	(void)!pg_query(&r->session, "SELECT document FROM shared_file WHERE name = $1", args,
+		unseal_file_row, &file, ignored);
 	return file.text;
 }
 
@@ -259,7 +259,7 @@ static void read_profile(void *reading, const PGresult *row)
 
 	g->wall_ms = pg_int(row, 3);
 	if (file.name)
-		take_file(&file, row);
+		unseal_file_row(&file, row);
 	if (file.text)
 		g->fn(g->arg, file.name + strlen(PROFILE_PREFIX), &boot, file.text);
 	free(file.text);
@@ -269,7 +269,7 @@ int runs_get_profiles(struct runs *r, runs_profile_fn fn, void *arg, int64_t *wa
 {
 	struct profile_reading g = {&r->store->key, fn, arg, 0};
 	char ignored[WHY_SIZE];
-	enum pg_end end = pg_ask(&r->session,
+	enum pg_end end = pg_query(&r->session,
 		"SELECT document, name, boot, (extract(epoch FROM clock_timestamp()) * 1000)::bigint "
 		"FROM run LEFT JOIN shared_file ON name = '" PROFILE_PREFIX "' || address",
 		NULL, read_profile, &g, ignored);

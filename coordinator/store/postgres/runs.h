@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The rows by which several coordinators share a database: the table run has a row for each that is there, and the table slot
- * says who works on what. core/lease.h has the rules. All calls block, for 2 s at most, and have to come from one thread.
+ * The rows by which several coordinators share a database: the table run has a row for each running one, and the table slot has the owner of each slot. core/lease.h has the rules. All calls block, for 2 s at most, and have to come from one thread.
  *
  * A beat never waits for a disk: its session commits asynchronously, and no other transaction locks the rows of the table run.
  */
@@ -17,7 +16,7 @@
 
 struct runs;
 
-/* Adds a run with a new random name, which others reach at ADDRESS. Makes the tables if they are missing. -1 and WHY: the database
+/* Adds a run with a new random id, which others reach at ADDRESS. Makes the tables if they are missing. -1 and WHY: the database
  * cannot be used, or another coordinator uses it alone. */
 MUST_CHECK int runs_join(struct runs **out, const struct store_place *place, const char *address,
 	char why[WHY_SIZE]);
@@ -34,7 +33,7 @@ struct runs_facts {
 	char obstacle[RUNS_OBSTACLE_SIZE];
 	int64_t since_wall_ms; /* when it joined */
 };
-struct runs_answer {
+struct runs_response {
 	struct lease_table table;
 	struct runs_facts facts[LEASE_RUNS_MAX]; /* of the runs in the table */
 	int64_t slot_since_wall_ms[LEASE_SLOTS]; /* when each slot got its owner */
@@ -44,7 +43,7 @@ struct runs_answer {
  * cannot take over, and reads the tables. -1 and WHY: there was no response.
  */
 MUST_CHECK int runs_beat(struct runs *runs, bool raises, const char *obstacle,
-	struct runs_answer *out, char why[WHY_SIZE]);
+	struct runs_response *out, char why[WHY_SIZE]);
 /*
  * Applies MOVES atomically. -1 and WHY: nothing was applied because the rows have changed, or the outcome is
  * unknown.

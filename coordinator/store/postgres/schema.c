@@ -3,7 +3,7 @@
  * The tables, as a list of steps. A step that was released is never changed. A change of the schema is a new step at the end. A
  * coordinator of the version before has to work with it: steps only add, see STEPS_NEEDED.
  *
- * The tables know no single owner: what a coordinator notes about itself has its number as a key. Text that is compared has the
+ * The tables assume no single owner: a coordinator's own data is keyed by its node number. Text that is compared has the
  * collation "C", so that the order does not depend on the database.
  */
 #include "coordinator/store/min_version.h"
@@ -73,7 +73,7 @@ static const char *const steps[] = {
 	" document text NOT NULL);"
 	"CREATE INDEX audit_object ON audit(object, number);"
 
-	/* The ledger of each monitor. A span without an end lasts. */
+	/* The ledger of each monitor. A span without an end is still open. */
 	"CREATE TABLE span("
 	" monitor uuid NOT NULL,"
 	" number bigint NOT NULL,"
@@ -165,7 +165,7 @@ static const char *const steps[] = {
 	"CREATE INDEX message_bundle ON message(bundle) WHERE bundle IS NOT NULL;",
 
 	/*
-	 * 4: several coordinators. The table run has a row for each that is there, with the number that it raises all the time. It is no part of
+	 * 4: several coordinators. The table run has a row for each running one, with the counter that its beats increment. It is no part of
 	 * the table node, because transactions lock their row there until a disk has written them, and a beat must not wait for that.
 	 */
 	"CREATE TABLE run("
@@ -240,7 +240,7 @@ static const char *const steps[] = {
 	" END IF;"
 	" END $$;",
 
-	/* 5: runs that crashed one after the other leave no room, and nobody lives long enough to remove them. */
+	/* 5: a crash loop can fill the table run, and no run lives long enough to remove the stale rows. */
 	"CREATE OR REPLACE FUNCTION join_runs(new uuid, place text, program text) RETURNS int"
 	" LANGUAGE plpgsql SET search_path = quorate AS $$"
 	" DECLARE free int;"
@@ -265,7 +265,7 @@ static const char *const steps[] = {
 	" RETURN free;"
 	" END $$;",
 
-	/* 6: what people want to know of the coordinators, by the clock of the database; nothing is decided by it. */
+	/* 6: status information about the coordinators, by the database's clock; no decision depends on it. */
 	"ALTER TABLE run ADD since timestamptz NOT NULL DEFAULT now(), ADD obstacle text;"
 	"ALTER TABLE slot ADD since timestamptz;"
 	"CREATE OR REPLACE FUNCTION move_slot(number int, seen bigint, new uuid) RETURNS void"
@@ -345,7 +345,7 @@ struct version {
 	int64_t steps, needed;
 };
 
-static void take_version(void *version, const PGresult *row)
+static void read_version_row(void *version, const PGresult *row)
 {
 	*(struct version *)version = (struct version){pg_int(row, 0), pg_int(row, 1)};
 }
@@ -367,7 +367,7 @@ static int run_step(struct pg_session *s, int number, char why[WHY_SIZE])
 	"WHERE attrelid = 'schema_step'::regclass AND attname = 'needed') THEN "                       \
 	"ALTER TABLE schema_step ADD needed int; END IF; END $$"
 
-static void take_dump(void *why, const PGresult *row)
+static void describe_dump_conflict(void *why, const PGresult *row)
 {
 	snprintf(why, WHY_SIZE,
 		"this version has to change the tables, which is not possible while pg_dump reads them "
@@ -381,16 +381,17 @@ static void blame_dump(struct pg_session *s, char why[WHY_SIZE])
 	char ignored[WHY_SIZE];
 
 	if (s->conn)
-		(void)!pg_ask(s,
+		(void)!pg_query(s,
 			"SELECT pid FROM pg_stat_activity WHERE application_name = 'pg_dump' "
 			"AND datname = current_database() LIMIT 1",
-			NULL, take_dump, why, ignored);
+			NULL, describe_dump_conflict, why, ignored);
 }
 
 static int read_steps(struct pg_session *s, struct version *out, char why[WHY_SIZE])
 {
-	if (pg_ask(s, "SELECT coalesce(max(version), 0), coalesce(max(needed), 0) FROM schema_step",
-		    NULL, take_version, out, why) != PG_DONE)
+	if (pg_query(s,
+		    "SELECT coalesce(max(version), 0), coalesce(max(needed), 0) FROM schema_step",
+		    NULL, read_version_row, out, why) != PG_DONE)
 		return -1;
 	if (out->needed <= (int64_t)ARRAY_LEN(steps))
 		return 0;
@@ -420,7 +421,7 @@ int postgres_min_version(struct pg_session *s, char why[WHY_SIZE])
 {
 	int64_t version = 0;
 
-	if (pg_ask(s, "SELECT version FROM min_version", NULL, pg_take_number, &version, why) !=
+	if (pg_query(s, "SELECT version FROM min_version", NULL, pg_read_number, &version, why) !=
 		PG_DONE)
 		return -1;
 	if (version <= min_version_accepted())
@@ -440,7 +441,8 @@ int postgres_recorded_level(struct pg_session *s, struct store_level *out, char 
 		return -1;
 	out->postgres_steps = (int)version.needed;
 	out->min_version = version.steps < STEP_OF_MIN_VERSION ? 0 : postgres_min_version(s, why);
-	if (out->min_version == SINCE_0_2_1) /* version_read_by() takes 0.2.1 for 0.2.0 */
+	if (out->min_version ==
+		SINCE_0_2_1) /* version_read_by() cannot distinguish 0.2.1 from 0.2.0 */
 		out->min_version = SINCE_0_3_0;
 	return out->min_version == -1 ? -1 : 0;
 }
@@ -455,8 +457,9 @@ int postgres_require_version(
 		snprintf(why, WHY_SIZE, "the stored objects and alerts cannot be read");
 		return -1;
 	}
-	return pg_ask(s, "SELECT require_version($1::int)", args, NULL, NULL, why) == PG_DONE ? 0
-											      : -1;
+	return pg_query(s, "SELECT require_version($1::int)", args, NULL, NULL, why) == PG_DONE
+		       ? 0
+		       : -1;
 }
 
 /* Two coordinators that start at the same time do this one after the other. */

@@ -24,7 +24,7 @@ struct pg_place {
 	char *address;       /* "postgresql://…" */
 	char *password;      /* NULL: the server wants none, or libpq finds it */
 	char *password_file; /* from which it was read, or NULL */
-	char *boot;          /* the random name of this run of the program */
+	char *boot;          /* the random id of this run of the program */
 	char *check; /* the SQL that fails when another run has replaced this one; NULL: nobody can */
 };
 
@@ -36,7 +36,7 @@ struct pg_session {
 	int64_t patience_ms; /* 0: PATIENCE_MS */
 	PGconn *conn;        /* NULL: there is none */
 	int64_t connection;  /* the number of conn, from 1 */
-	bool begun;          /* whether the result of a flight's BEGIN was taken */
+	bool begun;          /* whether the result of a pipeline's BEGIN was read */
 	bool prepared;       /* whether the connection knows the statements of state.c */
 	bool not_replicated; /* the server gave up waiting for its standby during a commit */
 	bool saw_damage; /* a statement has failed because data on the server's disk is damaged */
@@ -65,9 +65,9 @@ enum pg_end {
 /* ROW is a result with one row. */
 typedef void (*pg_row_fn)(void *arg, const PGresult *row);
 /* A pg_row_fn that stores the first column in an int64_t. */
-void pg_take_number(void *number, const PGresult *row);
+void pg_read_number(void *number, const PGresult *row);
 /* Runs one statement, whose parameters $1 to $N are the first N of ARGS, and calls FN (NULL: nothing) for each row that it returns. */
-MUST_CHECK enum pg_end pg_ask(struct pg_session *s, const char *sql, const struct sql_value *args,
+MUST_CHECK enum pg_end pg_query(struct pg_session *s, const char *sql, const struct sql_value *args,
 	pg_row_fn fn, void *arg, char why[WHY_SIZE]);
 /* Runs statements without parameters, in one transaction unless they say otherwise. */
 MUST_CHECK enum pg_end pg_run(struct pg_session *s, const char *sql, char why[WHY_SIZE]);
@@ -79,21 +79,22 @@ MUST_CHECK enum pg_end pg_copy(struct pg_session *s, const char *sql, const char
 	size_t size_bytes, char why[WHY_SIZE]);
 
 /*
- * ---- a flight: a transaction whose statements are all sent before the first result is read. So it takes one round trip, and a client that is
- * stopped meanwhile leaves nothing half done. After an error the server skips the rest, and nothing is committed.
- *
- * pg_take() has to be called for each statement in its order, until one fails; BEGIN and COMMIT are sent and taken by themselves.
+ * ---- a pipeline: a transaction whose statements are all sent before the first result is read.
+ * So it takes one round trip, and a client that is stopped meanwhile leaves nothing half done.
+ * After an error the server skips the rest, and nothing is committed. Call pg_read_result() for each
+ * statement in order, until one fails; BEGIN and COMMIT are sent and read automatically.
  */
 MUST_CHECK int pg_begin(struct pg_session *s, char why[WHY_SIZE]);
 MUST_CHECK int pg_send(struct pg_session *s, const char *sql, const struct sql_value *args);
 /* The same for SQL that was prepared as NAME. */
 MUST_CHECK int pg_send_prepared(
 	struct pg_session *s, const char *name, const char *sql, const struct sql_value *args);
-/* Marks the end of the flight's statements. */
-MUST_CHECK int pg_sent(struct pg_session *s);
-MUST_CHECK enum pg_end pg_take(struct pg_session *s, pg_row_fn fn, void *arg, char why[WHY_SIZE]);
-/* Ends the flight. END is how its statements have ended; returns the same, or how the commit has ended. */
-MUST_CHECK enum pg_end pg_land(struct pg_session *s, enum pg_end end, char why[WHY_SIZE]);
+/* Sends COMMIT, which ends the pipeline's statements. */
+MUST_CHECK int pg_send_commit(struct pg_session *s);
+MUST_CHECK enum pg_end pg_read_result(
+	struct pg_session *s, pg_row_fn fn, void *arg, char why[WHY_SIZE]);
+/* Ends the pipeline. END is the outcome of its statements. Returns END if that is a failure, or else the outcome of the commit; PG_LOST if the rollback fails. */
+MUST_CHECK enum pg_end pg_end_pipeline(struct pg_session *s, enum pg_end end, char why[WHY_SIZE]);
 
 /*
  * For callers that use libpq directly: waits for the session's next result and returns it, or NULL. *LOST: the

@@ -27,7 +27,7 @@ static int select_rows(void *backend, bool at_start, const char *sql, const stru
 	struct row_target to = {fn, arg};
 	char why[WHY_SIZE];
 
-	return pg_ask(session, sql, args->value, pass_row, &to, why) == PG_DONE ? 0 : -1;
+	return pg_query(session, sql, args->value, pass_row, &to, why) == PG_DONE ? 0 : -1;
 }
 
 static int64_t column_integer(const void *row, int column)
@@ -92,7 +92,7 @@ static json_t *query_once(struct postgres_store *s, const struct query *q)
 	return sql_query(&(struct sql_reader){&dialect, s, &s->key, false}, q);
 }
 
-/* A session that was idle while the server was restarted is noticed by its next query, which is then repeated. */
+/* If the server restarted while the session was idle, the next query fails, so it is retried once. */
 json_t *postgres_query(void *backend, const struct query *q)
 {
 	struct postgres_store *s = backend;

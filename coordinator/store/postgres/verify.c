@@ -15,7 +15,7 @@ struct scan {
 	bool undecodable;
 };
 
-static void take_table(void *arg, const PGresult *row)
+static void read_table_row(void *arg, const PGresult *row)
 {
 	struct scan *scan = arg;
 
@@ -29,7 +29,7 @@ static bool has_packs(const struct scan *scan)
 	return strncmp(scan->table, "pack_", 5) == 0 && strcmp(scan->table, "pack_day") != 0;
 }
 
-static void take_value(void *arg, const PGresult *row)
+static void decode_value_row(void *arg, const PGresult *row)
 {
 	struct scan *scan = arg;
 	size_t size_bytes;
@@ -38,12 +38,12 @@ static void take_value(void *arg, const PGresult *row)
 	scan->undecodable |= !verification_decode(scan->v, has_packs(scan), value, size_bytes);
 }
 
-static void take_size(void *arg, const PGresult *row)
+static void count_size_row(void *arg, const PGresult *row)
 {
 	((struct scan *)arg)->v->read_bytes += (size_t)pg_int(row, 0);
 }
 
-/* Turning a row into text reads its values that are stored apart, too. */
+/* Casting a row to text also reads its out-of-line (TOAST) values. */
 static enum pg_end check_table(struct pg_session *s, struct scan *scan)
 {
 	const char *decoded = has_packs(scan)                      ? "content"
@@ -59,7 +59,8 @@ static enum pg_end check_table(struct pg_session *s, struct scan *scan)
 			"SELECT %s FROM %s t WHERE ctid >= '(%lld,0)' AND ctid < '(%lld,0)'",
 			decoded ? decoded : "sum(octet_length(t::text))", scan->table, page,
 			page + PAGES_AT_ONCE);
-		end = pg_ask(s, sql, NULL, decoded ? take_value : take_size, scan, why);
+		end = pg_query(
+			s, sql, NULL, decoded ? decode_value_row : count_size_row, scan, why);
 		if (scan->undecodable || s->saw_damage)
 			snprintf(scan->v->damage, WHY_SIZE,
 				"the table %.64s of the database is damaged (%.150s): restore it from a backup",
@@ -83,10 +84,10 @@ int postgres_verify(void *backend, struct verification *v)
 		scan.pages = 0;
 		const struct sql_value args[] = {sql_int(before)};
 
-		end = pg_ask(&s,
+		end = pg_query(&s,
 			"SELECT oid::bigint, quote_ident(relname), pg_relation_size(oid) / current_setting('block_size')::int FROM pg_class "
 			"WHERE relnamespace = 'quorate'::regnamespace AND relkind = 'r' AND oid::bigint > $1 ORDER BY 1 LIMIT 1",
-			args, take_table, &scan, why);
+			args, read_table_row, &scan, why);
 		/* Other errors are no damage: a partition may have been dropped meanwhile. */
 		if (end == PG_DONE && check_table(&s, &scan) == PG_LOST)
 			end = PG_LOST;

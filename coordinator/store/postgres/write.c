@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * Commits batches of state. A whole transaction leaves in one flight, and its results are read afterwards: so it takes one round trip, and
- * a coordinator that is stopped meanwhile leaves nothing half done.
- *
- * When the connection breaks, nobody knows whether the transaction was committed. Each one has a number, which it leaves in the table node.
- * So the next session can see what became of it, and nothing is written twice. A number that is lower than that of a confirmed
- * commit shows that the database went backwards: the transactions after it are then made again from the journal, with their old numbers.
- * A dump that is restored breaks no connection, so each transaction checks that number too.
+ * Commits batches of state. A whole transaction is sent as one pipeline, and its results are
+ * read afterwards: so it takes one round trip, and a coordinator that is stopped meanwhile
+ * leaves nothing half done. When the connection breaks, it is unknown whether the transaction
+ * was committed. Each one stores its number in the table node, so the next session can see the
+ * outcome, and nothing is written twice. A number that is lower than that of a confirmed commit
+ * shows that the database went backwards: the transactions after it are then replayed from the
+ * journal, with their old numbers. Restoring a dump breaks no connection, so each transaction
+ * checks that number too.
  */
 #include "coordinator/store/postgres/postgres.h"
 
@@ -18,7 +19,7 @@
 #define TRIES_MAX 3    /* of one commit, when the connection breaks */
 #define COMMITTED (-1) /* the value of attempt in a batch that an earlier attempt has committed */
 
-/* Whether B takes part: not if it was refused, or committed by an earlier attempt. */
+/* Whether B is to be sent: not if it was rejected, or committed by an earlier attempt. */
 static bool takes_part(const struct store_batch *b)
 {
 	return b->error == STORE_OK && b->attempt == 0;
@@ -41,11 +42,12 @@ static int send_batch(struct postgres_store *s, const struct store_batch *b)
 	"SELECT ('behind at ' || attempt)::int FROM node WHERE id = $1::int AND attempt < $2::bigint"
 
 /* The numbers of a transaction, and of one that the database must have already; 0: it need not have any. */
-struct flight {
+struct transaction_numbers {
 	int64_t attempt, confirmed;
 };
 
-static int send_all(struct postgres_store *s, const struct store_batch *first, struct flight f)
+static int send_all(
+	struct postgres_store *s, const struct store_batch *first, struct transaction_numbers f)
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 	int rc = 0;
@@ -58,18 +60,19 @@ static int send_all(struct postgres_store *s, const struct store_batch *first, s
 
 	return rc == 0 && pg_send(session, CHECK_NOT_BEHIND, confirmed) == 0 &&
 			       pg_send(session, "SELECT settle($3::int, $1, $2)", args) == 0
-		       ? pg_sent(session)
+		       ? pg_send_commit(session)
 		       : -1;
 }
 
-static enum pg_end take_batch(struct pg_session *s, struct store_batch *b, char why[WHY_SIZE])
+static enum pg_end read_batch_results(
+	struct pg_session *s, struct store_batch *b, char why[WHY_SIZE])
 {
 	enum pg_end end = PG_DONE;
 
 	b->sequence = 0;
 	for (size_t i = 0; i < b->n_ops; i++)
 		for (int n = postgres_count_statements(&b->ops[i]); n > 0 && end == PG_DONE; n--)
-			end = pg_take(s, b->ops[i].kind == OP_EVENT ? pg_take_number : NULL,
+			end = pg_read_result(s, b->ops[i].kind == OP_EVENT ? pg_read_number : NULL,
 				&b->sequence, why);
 	return end;
 }
@@ -82,7 +85,7 @@ static enum pg_end reconnect_writers(struct postgres_store *s, char why[WHY_SIZE
 		"quorate-coordinator %.8s %s", s->place.boot, s->writer[QUEUE_RESULTS].part);
 	const struct sql_value args[] = {sql_text(name)};
 
-	(void)!pg_ask(session,
+	(void)!pg_query(session,
 		"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1",
 		args, NULL, NULL, why);
 	free(name);
@@ -91,9 +94,9 @@ static enum pg_end reconnect_writers(struct postgres_store *s, char why[WHY_SIZE
 	return PG_LOST;
 }
 
-/* Sends all batches that take part. One whose content is refused gets its error; the others have to be sent again without it. */
-static enum pg_end fly(
-	struct postgres_store *s, struct store_batch *first, struct flight f, char why[WHY_SIZE])
+/* Sends all batches that take part as one transaction. A batch that the server rejects gets its error; the others have to be sent again without it. */
+static enum pg_end run_transaction(struct postgres_store *s, struct store_batch *first,
+	struct transaction_numbers f, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 	enum pg_end end = PG_DONE;
@@ -105,14 +108,15 @@ static enum pg_end fly(
 	}
 	for (struct store_batch *b = first; b && end == PG_DONE; b = b->next) {
 		if (takes_part(b))
-			end = take_batch(session, b, why);
+			end = read_batch_results(session, b, why);
 		if (end == PG_REFUSED)
 			b->error = STORE_FAILED;
 	}
-	bool is_behind = end == PG_DONE && (end = pg_take(session, NULL, NULL, why)) == PG_REFUSED;
+	bool is_behind =
+		end == PG_DONE && (end = pg_read_result(session, NULL, NULL, why)) == PG_REFUSED;
 	if (end == PG_DONE)
-		end = pg_take(session, NULL, NULL, why); /* settle() */
-	end = pg_land(session, end, why);
+		end = pg_read_result(session, NULL, NULL, why); /* settle() */
+	end = pg_end_pipeline(session, end, why);
 	if (end == PG_REPLACED)
 		postgres_end_replaced();
 	return is_behind ? reconnect_writers(s, why) : end;
@@ -120,34 +124,35 @@ static enum pg_end fly(
 
 /* ---- after the database went backwards */
 
-/* Events that are lost for good keep their numbers, because clients have seen them. */
+/* Skips the numbers of events that are permanently lost, because clients have seen them. */
 static int skip_events(struct postgres_store *s, int64_t last_event, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 
 	const struct sql_value args[] = {sql_int(last_event)};
 
-	return pg_ask(session, "UPDATE counter SET n = $1 WHERE name = 'event' AND n < $1", args,
+	return pg_query(session, "UPDATE counter SET n = $1 WHERE name = 'event' AND n < $1", args,
 		       NULL, NULL, why) == PG_DONE &&
 			       pg_replicated(session, why)
 		       ? 0
 		       : -1;
 }
 
-static int repeat(struct postgres_store *s, struct journal_entry *e, char why[WHY_SIZE])
+static int replay_entry(struct postgres_store *s, struct journal_entry *e, char why[WHY_SIZE])
 {
 	enum pg_end end;
 
 	if (s->lost.incomplete && skip_events(s, e->before.last_event, why) == -1)
 		return -1;
-	while ((end = fly(s, e->batches, (struct flight){e->attempt, 0}, why)) == PG_REFUSED)
+	while ((end = run_transaction(s, e->batches, (struct transaction_numbers){e->attempt, 0},
+			why)) == PG_REFUSED)
 		s->lost.incomplete = true;
 	s->lost.repeated += end == PG_DONE;
 	return end == PG_DONE && s->writer[QUEUE_STATE].conn ? 0 : -1;
 }
 
-/* Makes the transactions after ATTEMPT again. If this is interrupted, the next session continues where the database is then. */
-static int repeat_lost(struct postgres_store *s, int64_t attempt, char why[WHY_SIZE])
+/* Replays the transactions after ATTEMPT. If this is interrupted, the next session continues where the database is then. */
+static int replay_lost(struct postgres_store *s, int64_t attempt, char why[WHY_SIZE])
 {
 	struct journal_entry *e = journal_after(&s->journal, attempt);
 
@@ -156,7 +161,7 @@ static int repeat_lost(struct postgres_store *s, int64_t attempt, char why[WHY_S
 		s->lost.incomplete |= !e || e->before.attempt != attempt;
 	}
 	for (; e; e = e->next)
-		if (repeat(s, e, why) == -1)
+		if (replay_entry(s, e, why) == -1)
 			return -1;
 	return s->lost.incomplete ? skip_events(s, s->journal.end.last_event, why) : 0;
 }
@@ -195,7 +200,7 @@ static int64_t count_events(const struct store_batch *b)
 	return events;
 }
 
-/* Gives each batch of the COMMITTED attempt the number of its last event, since the answers were lost. LAST_EVENT is that of the transaction. */
+/* Gives each batch of the COMMITTED attempt the number of its last event, since the responses were lost. LAST_EVENT is that of the transaction. */
 static void number_batches(struct store_batch *first, int64_t committed, int64_t last_event)
 {
 	int64_t sequence = last_event;
@@ -209,16 +214,18 @@ static void number_batches(struct store_batch *first, int64_t committed, int64_t
 		}
 }
 
-/* Opens the session again. Batches of an attempt that was committed after all take part no more; the others are sent again. */
-static int come_back(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
+/* Reconnects. Batches of an attempt that turns out to be committed are not sent again; the others are. */
+static int recover_session(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
 {
 	struct journal_point now;
 
-	if (postgres_return(s, &now, why) == -1)
+	if (postgres_reconnect(s, &now, why) == -1)
 		return -1;
 	journal_settle(&s->journal, now);
-	if (repeat_lost(s, now.attempt, why) == -1) {
-		pg_close(&s->writer[QUEUE_STATE]); /* nothing new may come before the rest */
+	if (replay_lost(s, now.attempt, why) == -1) {
+		pg_close(
+			&s->writer
+				 [QUEUE_STATE]); /* no new transaction may precede the rest of the replay */
 		return -1;
 	}
 	number_batches(first, now.attempt, now.last_event);
@@ -230,14 +237,15 @@ static int come_back(struct postgres_store *s, struct store_batch *first, char w
 
 /* ---- commit */
 
-static enum pg_end fly_new(
+static enum pg_end run_new_transaction(
 	struct postgres_store *s, struct store_batch *first, int64_t confirmed, char why[WHY_SIZE])
 {
-	/* A flight that never leaves must not have the number of the last one that was committed either. */
+	/* Even a transaction that is never sent needs a number other than that of the last committed one. */
 	struct journal_point after = {++s->attempt, s->journal.end.last_event};
 
 	journal_send(&s->journal, after.attempt, first, takes_part);
-	enum pg_end end = fly(s, first, (struct flight){after.attempt, confirmed}, why);
+	enum pg_end end = run_transaction(
+		s, first, (struct transaction_numbers){after.attempt, confirmed}, why);
 	if (end != PG_DONE)
 		return end;
 	for (const struct store_batch *b = first; b; b = b->next)
@@ -255,11 +263,11 @@ static int commit_state(struct postgres_store *s, struct store_batch *first, cha
 		b->error = STORE_OK;
 	for (int losses = 0; losses < TRIES_MAX;) {
 		if (!s->writer[QUEUE_STATE].conn) {
-			if (come_back(s, first, why) == -1)
+			if (recover_session(s, first, why) == -1)
 				return -1;
 			confirmed = 0; /* a loss that could not be repaired is known now */
 		}
-		enum pg_end end = fly_new(s, first, confirmed, why);
+		enum pg_end end = run_new_transaction(s, first, confirmed, why);
 		if (end == PG_DONE || end == PG_FAILED)
 			return end == PG_DONE ? 0 : -1;
 		if (end == PG_LOST) {

@@ -106,7 +106,7 @@ void archive_remove(const char *path)
 	}
 }
 
-/* ---- what is in it */
+/* ---- inspecting the content */
 
 sqlite3 *archive_open_whole(const char *folder, const char *name,
 	const struct sqlite_schema *schema, int *version, char why[WHY_SIZE])

@@ -27,8 +27,7 @@ struct archive_results {
 	int64_t hours, days;             /* roll-ups */
 };
 
-/* Copies the database FROM, which may be in use, to the new file TO (mode 0600). The copy shows one moment, has the results
- * of the logs (recent.h), and is safe on the disk when the function returns. */
+/* Copies the database FROM, which may be in use, to the new file TO (mode 0600). The copy is a consistent snapshot, includes the results of the logs (recent.h), and is durable when the function returns. */
 MUST_CHECK int archive_copy(const char *from, const char *to, char why[WHY_SIZE]);
 /* Removes the database PATH, if it exists, and the files that SQLite keeps beside it. */
 void archive_remove(const char *path);
@@ -49,7 +48,7 @@ MUST_CHECK int archive_read_results(
 MUST_CHECK int archive_read_recent(const char *folder, int64_t *n, char why[WHY_SIZE]);
 /* How many results of FOLDER are in logs or staged, where older versions may not find them. */
 int64_t archive_count_unsettled(const char *folder);
-/* Makes rows or packs of these, in a store that is not in use. It may be interrupted and repeated. */
+/* Converts these results to rows or packs, in a store that is not in use. It may be interrupted and repeated. */
 MUST_CHECK int archive_settle(const char *folder, char why[WHY_SIZE]);
 
 struct archive_facts {

@@ -74,18 +74,18 @@ int archive_copy_history(const char *from, const char *to, char why[WHY_SIZE])
 	return rc;
 }
 
-/* ---- out of a backup. Each file has its own numbers for series and reasons. */
+/* ---- from a backup. Each file has its own numbers for series and reasons. */
 
 enum { FIND, PUT, STATEMENT_COUNT };
 
 struct merge {
 	sqlite3_stmt *stmt[STATEMENT_COUNT];
 	int reason[ROLLUP_REASON_MAX +
-		   1]; /* the own number of each reason of the backup; 0: none */
+		   1]; /* the destination's number for each reason of the backup; 0: none */
 };
 
 /*
- * The roll-ups of the backup that the own file lacks: hours from the day ?1 on, and days before it, whose hours may have been removed. An hour
+ * The roll-ups of the backup that the destination lacks: hours from the day ?1 on, and days before it, whose hours may have been removed. An hour
  * with results that are not summed up yet is left out, since these would count twice.
  */
 #define PREPARE_MERGE                                                                                   \
@@ -120,7 +120,7 @@ static int read_reasons(sqlite3 *db, struct merge *m)
 	return rc == SQLITE_DONE ? SQLITE_OK : rc;
 }
 
-/* Adds THEIRS to SUM, with the own numbers of its reasons. */
+/* Adds THEIRS to SUM, with the destination's numbers for its reasons. */
 static void add_renumbered(const struct merge *m, struct rollup *sum, const struct rollup *theirs)
 {
 	for (size_t i = 0; i < theirs->n; i++) {

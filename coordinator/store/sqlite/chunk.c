@@ -32,17 +32,17 @@ static void put_le(uint8_t **to, int64_t n, size_t size_bytes)
 	*to = mempcpy(*to, &little, size_bytes);
 }
 
-static void take_bytes(const char **from, void *out, size_t size_bytes)
+static void read_bytes(const char **from, void *out, size_t size_bytes)
 {
 	memcpy(out, *from, size_bytes);
 	*from += size_bytes;
 }
 
-static int64_t take_le(const char **from, size_t size_bytes)
+static int64_t read_le(const char **from, size_t size_bytes)
 {
 	uint64_t little = 0;
 
-	take_bytes(from, &little, size_bytes);
+	read_bytes(from, &little, size_bytes);
 	return (int64_t)le64toh(little);
 }
 
@@ -76,17 +76,17 @@ bool chunk_take_record(const struct buf *records, size_t *at, struct chunk_recor
 	if (left_bytes <= FIXED_BYTES)
 		return false;
 	const char *from = records->data + *at;
-	out->row = take_le(&from, 8);
-	out->received_wall_ms = take_le(&from, 8);
-	out->result.sequence = take_le(&from, 8);
-	out->result.started_wall_ms = take_le(&from, 8);
-	take_bytes(&from, &out->result.monitor, sizeof(struct id));
-	take_bytes(&from, &out->result.probe, sizeof(struct id));
-	take_bytes(&from, &out->result.boot, sizeof(struct id));
-	out->result.reason = (int)take_le(&from, 4);
-	out->result.verdict = (int)take_le(&from, 1);
-	out->result.late = take_le(&from, 1) != 0;
-	size_t document_bytes = (size_t)take_le(&from, 4);
+	out->row = read_le(&from, 8);
+	out->received_wall_ms = read_le(&from, 8);
+	out->result.sequence = read_le(&from, 8);
+	out->result.started_wall_ms = read_le(&from, 8);
+	read_bytes(&from, &out->result.monitor, sizeof(struct id));
+	read_bytes(&from, &out->result.probe, sizeof(struct id));
+	read_bytes(&from, &out->result.boot, sizeof(struct id));
+	out->result.reason = (int)read_le(&from, 4);
+	out->result.verdict = (int)read_le(&from, 1);
+	out->result.late = read_le(&from, 1) != 0;
+	size_t document_bytes = (size_t)read_le(&from, 4);
 	if (document_bytes == 0 || document_bytes > left_bytes - FIXED_BYTES ||
 		from[document_bytes - 1] != '\0')
 		return false;
@@ -158,8 +158,8 @@ size_t chunk_decode(
 	if (size_bytes < HEADER_BYTES || memcmp(bytes, SIGNATURE, SIGNATURE_BYTES) != 0)
 		return 0;
 	const char *from = (const char *)bytes + SIGNATURE_BYTES;
-	size_t content_bytes = (size_t)take_le(&from, 4);
-	int64_t checksum = take_le(&from, 4);
+	size_t content_bytes = (size_t)read_le(&from, 4);
+	int64_t checksum = read_le(&from, 4);
 
 	if (content_bytes > size_bytes - HEADER_BYTES ||
 		gzip_crc32(0, from, content_bytes) != checksum ||
@@ -186,7 +186,7 @@ static bool is_cut_off(const char *chunk, size_t size_bytes)
 		return true;
 	const char *from = chunk + SIGNATURE_BYTES;
 	return memcmp(chunk, SIGNATURE, SIGNATURE_BYTES) == 0 &&
-	       (size_t)take_le(&from, 4) > size_bytes - HEADER_BYTES;
+	       (size_t)read_le(&from, 4) > size_bytes - HEADER_BYTES;
 }
 
 bool chunk_next(struct chunk_codec *c, struct chunk_cursor *log, struct buf *records)
@@ -221,7 +221,7 @@ struct legacy_header {
 };
 _Static_assert(sizeof(struct legacy_header) == 96, "the stored layout has changed");
 
-static bool take_legacy_header(const char *from, struct legacy_header *h)
+static bool read_legacy_header(const char *from, struct legacy_header *h)
 {
 	memcpy(h, from, sizeof(*h));
 	return h->size_bytes > sizeof(*h) && h->size_bytes < LEGACY_MAX_BYTES;
@@ -234,7 +234,7 @@ bool chunk_next_legacy(struct chunk_cursor *log, struct chunk_record *out)
 
 	for (size_t at = log->at; at + sizeof(h) < file->size_bytes; at++) {
 		const char *from = file->data + at;
-		if (!take_legacy_header(from, &h) || h.size_bytes > file->size_bytes - at ||
+		if (!read_legacy_header(from, &h) || h.size_bytes > file->size_bytes - at ||
 			from[h.size_bytes - 1] != '\0' ||
 			gzip_crc32(0, from + sizeof(h.checksum),
 				h.size_bytes - sizeof(h.checksum)) != h.checksum)
@@ -247,7 +247,7 @@ bool chunk_next_legacy(struct chunk_cursor *log, struct chunk_record *out)
 		return true;
 	}
 	size_t left_bytes = tail_bytes(log); /* without the NUL of a complete record */
-	log->damaged |= left_bytes >= sizeof(h) && (!take_legacy_header(file->data + log->at, &h) ||
+	log->damaged |= left_bytes >= sizeof(h) && (!read_legacy_header(file->data + log->at, &h) ||
 							   h.size_bytes <= left_bytes + 1);
 	return false;
 }

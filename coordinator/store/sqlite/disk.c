@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Measures the room on the disk and the part of it that results take, and keeps the reserve, a file beside state.db that has real blocks. When a commit of state
- * meets a full disk, this file is removed, and the commit is tried again.
+ * Measures the disk space and the part that results use, and maintains the reserve, a
+ * preallocated file beside state.db. When a commit of state finds the disk full, this file is
+ * removed, and the commit is retried.
  */
 #include "coordinator/store/sqlite/sqlite.h"
 
@@ -19,7 +20,7 @@ static char *reserve_path(const struct sqlite_store *s)
 	return mem_printf("%s/reserve", s->folder);
 }
 
-/* All of it or nothing: a file with holes would keep nothing back. */
+/* Allocates all of it or nothing: a sparse file would reserve no space. */
 static void make_reserve(struct sqlite_store *s, int64_t bytes)
 {
 	char *path = reserve_path(s);
@@ -35,7 +36,7 @@ static void make_reserve(struct sqlite_store *s, int64_t bytes)
 	free(path);
 }
 
-/* The writer that comes second waits until the first one has made the room. */
+/* A second writer waits until the first one has freed the space. */
 bool sqlite_release_reserve(struct sqlite_store *s)
 {
 	static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
@@ -73,7 +74,7 @@ int64_t sqlite_used_bytes(sqlite3 *db)
 
 #define ARRIVAL_OF(id)                                                                             \
 	"(SELECT wall_ms FROM received WHERE +last_id >= " id " ORDER BY wall_ms LIMIT 1)"
-/* A pack has the number of its newest result only. Its oldest one is dated by a probe's clock, so that time is kept within the arrivals. */
+/* A pack has the number of its newest result only. The time of its oldest one is from a probe's clock, so it is clamped to the arrival times. */
 #define OLDEST_PACKED                                                                              \
 	"SELECT max(" ARRIVAL_OF("0") ", min(from_wall_ms, " ARRIVAL_OF(                           \
 		"pack.last_id") ")) FROM pack ORDER BY id LIMIT 1"

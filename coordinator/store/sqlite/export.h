@@ -12,7 +12,7 @@ struct export_value {
 	const void *bytes; /* of a text or a blob; borrowed during the call */
 	size_t size_bytes;
 };
-/* Takes a row; returns false to stop. */
+/* Called for each row; returns false to stop. */
 typedef bool (*export_fn)(void *arg, const struct export_value *row);
 
 /* Opens the store in FOLDER, which has to exist. `sqlite_backend.close` closes it. */

@@ -98,7 +98,7 @@ int folder_check_new(const struct sqlite_store *s, const char *condition, char w
 	return -1;
 }
 
-/* Runs before any file is created or opened: SQLite deletes the log of an empty database, which may be all that is left. */
+/* Runs before any file is created or opened: SQLite deletes the write-ahead log of an empty database, which may be all that is left. */
 static int check_state_file(const struct sqlite_store *s, char why[WHY_SIZE])
 {
 	int64_t size_bytes = sqlite_file_bytes(s, "state.db");
@@ -106,7 +106,7 @@ static int check_state_file(const struct sqlite_store *s, char why[WHY_SIZE])
 	return size_bytes > 0 ? 0 : folder_check_new(s, size_bytes == 0 ? "empty" : "missing", why);
 }
 
-/* Refuses a folder into which a backup was restored only in part. */
+/* Rejects a directory into which a backup was restored only in part. */
 static int check_restored(const struct sqlite_store *s, char why[WHY_SIZE])
 {
 	if (sqlite_file_bytes(s, RESTORE_MARK) == -1)

@@ -21,7 +21,7 @@ struct head {
 	size_t n_ranges, room_ranges;
 	int64_t first_row, last_row;
 	int64_t first_wall_ms,
-		last_wall_ms; /* the arrival of the first result, and the latest one */
+		last_wall_ms; /* the arrival times of the first and of the latest result */
 };
 
 void head_clear(struct head *h);

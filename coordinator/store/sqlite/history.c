@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The history of a monitor: its roll-ups, and the results that are not summed up yet, as both stood at one moment. */
+/* The history of a monitor: its roll-ups and the results that are not rolled up yet, read from one snapshot. */
 #include "coordinator/store/history_steps.h"
 #include "coordinator/store/sqlite/sqlite.h"
 #include "quorate/limits.h"
@@ -27,14 +27,14 @@ static int each_row(
 	return rc == SQLITE_DONE ? SQLITE_OK : rc;
 }
 
-static void take_reason(struct history *h, sqlite3_stmt *row)
+static void read_reason_row(struct history *h, sqlite3_stmt *row)
 {
 	history_name_reason(
 		h, sqlite3_column_int(row, 0), (const char *)sqlite3_column_text(row, 1));
 }
 
-/* The number of a roll-up counts its hours or days, so the row has the length, too. */
-static void take_rollup(struct history *h, sqlite3_stmt *row)
+/* A roll-up's number is in hours or days, so the row also has that unit in seconds. */
+static void add_rollup_row(struct history *h, sqlite3_stmt *row)
 {
 	const void *counts = sqlite3_column_blob(row, 3);
 
@@ -43,7 +43,7 @@ static void take_rollup(struct history *h, sqlite3_stmt *row)
 		(size_t)sqlite3_column_bytes(row, 3));
 }
 
-static void take_result(struct history *h, sqlite3_stmt *row)
+static void add_result_row(struct history *h, sqlite3_stmt *row)
 {
 	const char *document = (const char *)sqlite3_column_text(row, 3);
 
@@ -65,7 +65,7 @@ static void take_result(struct history *h, sqlite3_stmt *row)
 	"SELECT content FROM pack WHERE monitor = " MONITOR                                        \
 	" AND to_wall_ms >= ?2 AND from_wall_ms < ?3"
 
-/* Packed results, and the region in which the last one was found. */
+/* State for reading packed results; it caches the region of the last source. */
 struct unpacking {
 	struct history *history;
 	sqlite3_stmt *find_region;
@@ -83,7 +83,7 @@ static void look_up_region(struct unpacking *u, int64_t source)
 	u->source = source;
 }
 
-static void take_packed(void *arg, const struct packed_result *r)
+static void add_packed_result(void *arg, const struct packed_result *r)
 {
 	struct unpacking *u = arg;
 
@@ -104,33 +104,33 @@ static struct unpacking start_unpacking(sqlite3 *db, struct history *h)
 	return u;
 }
 
-static void take_pack(struct history *h, sqlite3_stmt *row)
+static void add_pack_row(struct history *h, sqlite3_stmt *row)
 {
 	struct unpacking u = start_unpacking(sqlite3_db_handle(row), h);
 
-	(void)pack_decode(
-		sqlite3_column_blob(row, 0), (size_t)sqlite3_column_bytes(row, 0), take_packed, &u);
+	(void)pack_decode(sqlite3_column_blob(row, 0), (size_t)sqlite3_column_bytes(row, 0),
+		add_packed_result, &u);
 	(void)sqlite3_finalize(u.find_region);
 }
 
-static int take_all(sqlite3 *db, struct history *h)
+static int read_history(sqlite3 *db, struct history *h)
 {
 	const struct history_part *part = &h->part;
-	int rc = each_row(db, "SELECT number, code FROM reason", h, 0, 0, take_reason);
+	int rc = each_row(db, "SELECT number, code FROM reason", h, 0, 0, read_reason_row);
 
 	while (rc == SQLITE_OK && history_next_part(h))
 		if (part->source == HISTORY_RAW)
 			rc = each_row(db, PACKS, h, part->from_wall_s * 1000,
-				part->to_wall_s * 1000, take_pack);
+				part->to_wall_s * 1000, add_pack_row);
 		else
 			rc = each_row(db,
 				part->source == HISTORY_DAYS ? ROLLUPS("1", "86400")
 							     : ROLLUPS("0", "3600"),
 				h, part->from_wall_s / part->unit_s, part->to_wall_s / part->unit_s,
-				take_rollup);
+				add_rollup_row);
 	if (rc == SQLITE_OK)
 		rc = each_row(db, RESULTS, h, part->from_wall_s * 1000, part->to_wall_s * 1000,
-			take_result);
+			add_result_row);
 	return rc;
 }
 
@@ -144,12 +144,12 @@ json_t *sqlite_query_history(struct sqlite_store *s, const struct history_filter
 	history_init(&h, filter);
 	int rc = recent_view_open(&recent, s, &filter->monitor);
 	if (rc == SQLITE_OK)
-		rc = take_all(db, &h);
+		rc = read_history(db, &h);
 	if (rc == SQLITE_OK) {
 		struct unpacking u = start_unpacking(db, &h);
 		rc = recent_view_read(
 			&recent, &(struct recent_reader){h.part.from_wall_s * 1000,
-					 h.part.to_wall_s * 1000 - 1, take_packed, NULL, &u});
+					 h.part.to_wall_s * 1000 - 1, add_packed_result, NULL, &u});
 		(void)sqlite3_finalize(u.find_region);
 	}
 	recent_view_close(&recent);

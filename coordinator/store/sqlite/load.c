@@ -173,7 +173,7 @@ static int put_ranges(struct sqlite_load *load, const struct block *block)
 	"(SELECT seq FROM sqlite_sequence WHERE name = 'result')); "                                      \
 	"UPDATE roll SET top = done, reached = done"
 
-/* When results came is not known. An hour of packs gets the highest number that no later pack has, so retention removes none of them early. */
+/* The arrival times of results are unknown. An hour of packs gets the highest number that no later pack has, so retention removes none of them early. */
 #define PACKS_RECEIVED                                                                                 \
 	"REPLACE INTO received SELECT min(wall_ms, ?1 - 1), coalesce(min(low) OVER (ORDER BY wall_ms " \
 	"ROWS BETWEEN 1 FOLLOWING AND UNBOUNDED FOLLOWING) - 1, max(high) OVER ()) FROM "              \

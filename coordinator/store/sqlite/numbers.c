@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PLACES_MIN 256
+#define SLOTS_MIN 256
 
 int64_t sqlite_find_number(sqlite3 *db, const void *key, int size_bytes)
 {
@@ -43,8 +43,8 @@ static int find(struct sqlite_store *s, const void *key, int size_bytes, int64_t
 	return rc;
 }
 
-/* The place that has KEY, or the free one where it belongs. */
-static uint32_t *place_of(const struct sqlite_number_table *t, const struct id key[2])
+/* The hash table slot that has KEY, or the free one where it belongs. */
+static uint32_t *slot_of(const struct sqlite_number_table *t, const struct id key[2])
 {
 	size_t mask = t->places - 1, i = (id_hash(&key[0]) + id_hash(&key[1])) & mask;
 
@@ -53,23 +53,23 @@ static uint32_t *place_of(const struct sqlite_number_table *t, const struct id k
 	return &t->place[i];
 }
 
-/* Doubles the places when half of them are in use. */
+/* Doubles the slots when half of them are in use. */
 static void grow(struct sqlite_number_table *t)
 {
 	if (2 * t->used < t->places)
 		return;
 	free(t->place);
-	t->places = t->places == 0 ? PLACES_MIN : 2 * t->places;
+	t->places = t->places == 0 ? SLOTS_MIN : 2 * t->places;
 	t->place = mem_array(t->places, sizeof(*t->place));
 	for (uint32_t i = 0; i < t->used; i++)
-		*place_of(t, t->known[i].key) = i + 1;
+		*slot_of(t, t->known[i].key) = i + 1;
 }
 
 static int number_of(struct sqlite_store *s, struct sqlite_number_table *t, const struct id key[2],
 	int size_bytes, int64_t *out)
 {
 	grow(t);
-	uint32_t *place = place_of(t, key);
+	uint32_t *place = slot_of(t, key);
 	if (*place) {
 		*out = t->known[*place - 1].number;
 		return SQLITE_OK;
@@ -77,7 +77,7 @@ static int number_of(struct sqlite_store *s, struct sqlite_number_table *t, cons
 	int rc = find(s, key, size_bytes, out);
 	if (rc != SQLITE_OK)
 		return rc;
-	t->known = mem_grow(t->known, t->used, &t->room, PLACES_MIN / 2, sizeof(*t->known));
+	t->known = mem_grow(t->known, t->used, &t->room, SLOTS_MIN / 2, sizeof(*t->known));
 	t->known[t->used++] = (struct sqlite_known){{key[0], key[1]}, *out};
 	*place = (uint32_t)t->used;
 	return SQLITE_OK;

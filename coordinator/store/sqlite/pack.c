@@ -104,7 +104,7 @@ static int note_ranges(struct sqlite_store *s, int64_t last_id)
 	return rc == SQLITE_DONE ? SQLITE_OK : rc;
 }
 
-/* The newest result that is packed and came more than an hour ago. */
+/* The newest result that is packed and arrived more than an hour ago. */
 static int64_t newest_to_sweep(sqlite3 *db, int64_t now_wall_ms)
 {
 	return sqlite_number(db,

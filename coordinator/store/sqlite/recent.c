@@ -18,10 +18,10 @@
 #define HEAD_MIN_BYTES     ((size_t)512 << 10)
 #define HEAD_MONITOR_BYTES 320
 #define HEAD_MAX_BYTES     ((size_t)64 << 20)
-/* Each commit stages some milliseconds' worth, and more than it adds, because its receipts wait meanwhile. */
+/* Each commit stages more than it adds, but only some milliseconds of work, because its receipts wait meanwhile. */
 #define STAGE_BYTES        ((size_t)512 << 10)
 #define STAGE_RESULT_BYTES 1024
-/* The packing stays out of the way of a coordinator that has started late in the hour. */
+/* Results are packed only at this age, so that packing does not slow down a coordinator that has started late in the hour. */
 #define PACK_AGE_MS (HOUR_S * 1000 / 2)
 #define FEW_RESULTS 36000 /* an hour of 200 monitors */
 
@@ -98,7 +98,7 @@ static int find_last_row(struct sqlite_store *s, int64_t *out)
 }
 
 /*
- * Removes the results that the store has from the *N of A, and numbers the others. A result keeps its row if that is still unused.
+ * Removes the results that are already stored from the *N arrivals in A, and numbers the others. A result keeps its row if that is still unused.
  * The transaction writes nothing, unless a source or monitor is new.
  */
 static int admit(struct sqlite_store *s, struct arrival *a, size_t *n)
@@ -219,10 +219,10 @@ static int64_t hour_of(int64_t wall_ms)
 }
 
 /* Results do not wait for an hour that lies far in the future because the clock was set back. */
-static bool is_over(int64_t came_wall_ms, int64_t now_wall_ms)
+static bool is_over(int64_t arrived_wall_ms, int64_t now_wall_ms)
 {
-	return hour_of(came_wall_ms) < hour_of(now_wall_ms) ||
-	       hour_of(came_wall_ms) > hour_of(now_wall_ms) + 1;
+	return hour_of(arrived_wall_ms) < hour_of(now_wall_ms) ||
+	       hour_of(arrived_wall_ms) > hour_of(now_wall_ms) + 1;
 }
 
 static bool has_active(const struct recent *r)
@@ -320,22 +320,22 @@ static int pack_bucket(struct sqlite_store *s, int bucket, int64_t open_hour, ch
 	return sqlite_end_results(s, rc == SQLITE_OK ? staged_pack(s, bucket, open_hour) : rc, why);
 }
 
-int recent_advance(struct sqlite_store *s, int64_t now_wall_ms, bool in_haste)
+int recent_advance(struct sqlite_store *s, int64_t now_wall_ms, bool is_urgent)
 {
 	const struct recent *r = &s->recent;
 	char why[WHY_SIZE];
-	int64_t came_wall_ms = 0;
+	int64_t arrived_wall_ms = 0;
 	int bucket = 0, rc = recent_load(s, why);
 
 	if (rc != SQLITE_OK)
 		return rc;
-	bool found = staged_oldest(s->db[QUEUE_RESULTS], &bucket, &came_wall_ms);
-	if (in_haste && found) /* this frees disk space, whereas staging needs some */
+	bool found = staged_oldest(s->db[QUEUE_RESULTS], &bucket, &arrived_wall_ms);
+	if (is_urgent && found) /* this frees disk space, whereas staging needs some */
 		return pack_bucket(s, bucket, -1, why);
-	if (r->staging || is_full(s, now_wall_ms) || (in_haste && has_active(r)))
+	if (r->staging || is_full(s, now_wall_ms) || (is_urgent && has_active(r)))
 		return stage(s, STAGE_BYTES, why);
-	if (found && is_over(came_wall_ms, now_wall_ms) &&
-		llabs(now_wall_ms - came_wall_ms) >= PACK_AGE_MS)
+	if (found && is_over(arrived_wall_ms, now_wall_ms) &&
+		llabs(now_wall_ms - arrived_wall_ms) >= PACK_AGE_MS)
 		return pack_bucket(s, bucket, hour_of(now_wall_ms), why);
 	return SQLITE_DONE;
 }
@@ -358,14 +358,14 @@ bool recent_are_few(const struct sqlite_store *s)
 	return staged_count(s->db[QUEUE_RESULTS], room) <= room;
 }
 
-/* Few results become rows, because small packs save little room. */
+/* Few results become rows, because small packs save little space. */
 int recent_settle(struct sqlite_store *s, char why[WHY_SIZE])
 {
-	int64_t came_wall_ms;
+	int64_t arrived_wall_ms;
 	int bucket, rc = recent_flush(s, why);
 	bool few = recent_are_few(s);
 
-	while (rc == SQLITE_OK && staged_oldest(s->db[QUEUE_RESULTS], &bucket, &came_wall_ms)) {
+	while (rc == SQLITE_OK && staged_oldest(s->db[QUEUE_RESULTS], &bucket, &arrived_wall_ms)) {
 		rc = sqlite_finish(s->result[RESULT_BEGIN]);
 		if (rc == SQLITE_OK)
 			rc = few ? staged_make_rows(s) : staged_pack(s, bucket, -1);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The way of a result into results.db. As a row it would cost 5 to 20 kB of writes, so it takes three steps in bulk instead:
+ * How a result gets into results.db. As a row it would cost 5 to 20 kB of writes, so it takes three steps in bulk instead:
  *
  * 1. A commit appends its results to the log, results.db-log, and keeps them in memory, in the active head. Like SQLite's own log,
  *    the file survives kill -9 and is not synced.
@@ -31,12 +31,12 @@ extern const char *const recent_suffixes[RECENT_FILE_COUNT];
 /* All members are 0 in a store without files, whose results are rows. */
 struct recent {
 	char *path[RECENT_FILE_COUNT];
-	bool loaded;            /* the files were read; nothing is stored or packed before */
+	bool loaded;            /* the files were read; nothing is stored or packed before that */
 	atomic_bool has_tables; /* those of staged.h; a full disk postpones them */
 	bool is_open;           /* `fd` is the active file */
 	int fd;
 	int64_t size_bytes; /* of the active file, up to its last intact chunk */
-	bool damaged;       /* the active file is, so it is replaced soon */
+	bool damaged;       /* the active file is damaged, so it is replaced soon */
 	struct head active, frozen;
 	bool staging;    /* there is a frozen head, which may be empty */
 	int next_bucket; /* of the frozen head */
@@ -55,10 +55,10 @@ bool recent_append(struct sqlite_store *s, const struct store_batch *b);
 /* Stages both heads. It precedes each insertion into the table result. */
 MUST_CHECK int recent_flush(struct sqlite_store *s, char why[WHY_SIZE]);
 /* Does one transaction of step 2 or 3, if one is due or if the caller is IN_HASTE. Returns SQLite's code; SQLITE_DONE: none was due. */
-int recent_advance(struct sqlite_store *s, int64_t now_wall_ms, bool in_haste);
+int recent_advance(struct sqlite_store *s, int64_t now_wall_ms, bool is_urgent);
 /* Makes rows or packs of all results, which older versions and the export read. That takes minutes in a large installation. */
 MUST_CHECK int recent_settle(struct sqlite_store *s, char why[WHY_SIZE]);
-/* When the oldest result came that is neither a row nor packed; 0: there is none. */
+/* The arrival time of the oldest result that is neither a row nor packed; 0: there is none. */
 int64_t recent_oldest_wall_ms(const struct sqlite_store *s);
 /* Whether a head needs NUMBER of the table ident. */
 bool recent_uses(const struct recent *r, int64_t number, bool is_monitor);
@@ -67,7 +67,7 @@ bool recent_uses(const struct recent *r, int64_t number, bool is_monitor);
 MUST_CHECK int recent_replay(struct sqlite_store *s, const struct buf *records);
 void recent_freeze_head(struct recent *r);
 void recent_drop_heads(struct recent *r);
-/* Whether the recent results can become rows within a moment. */
+/* Whether there are so few recent results that converting them to rows is quick. */
 bool recent_are_few(const struct sqlite_store *s);
 /* Appends the records of MONITOR in both heads to OUT. Any thread may call it. */
 void recent_copy_heads(
@@ -107,7 +107,7 @@ struct recent_reader {
 	bool (*has_enough)(void *arg, int64_t to_wall_ms);
 	void *arg;
 };
-/* Opens V and begins a transaction, which together have each result once. The caller closes and ends them, also after a failure. */
+/* Opens V and begins a transaction, which together contain each result exactly once. The caller closes and ends them, also after a failure. */
 MUST_CHECK int recent_view_open(
 	struct recent_view *v, struct sqlite_store *s, const struct id *monitor);
 /* A damaged chunk is left out, as a damaged pack is. */

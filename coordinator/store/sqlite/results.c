@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * Answers with the results of a monitor: the recent ones, those that have rows of their own, and those of packs. Packs are read from the
- * newest on, until what is left cannot belong to the page.
+ * Queries a page of a monitor's results: the recent ones, those in rows, and those in packs.
+ * Packs are read newest first, until the rest cannot belong to the page.
  */
 #include "coordinator/store/result_page.h"
 #include "coordinator/store/sqlite/sqlite.h"
 
 #include <string.h>
 
-static int take_rows(sqlite3_stmt *rows, struct result_page *p)
+static int add_rows_to_page(sqlite3_stmt *rows, struct result_page *p)
 {
 	int rc;
 
@@ -23,7 +23,7 @@ static int take_rows(sqlite3_stmt *rows, struct result_page *p)
 }
 
 /* A damaged pack is left out: the others are of use without it. */
-static int take_packs(sqlite3_stmt *packs, struct result_page *p)
+static int add_packs_to_page(sqlite3_stmt *packs, struct result_page *p)
 {
 	int rc;
 
@@ -40,20 +40,20 @@ static int take_packs(sqlite3_stmt *packs, struct result_page *p)
 #define MONITOR "(SELECT id FROM ident WHERE key = ?1)"
 static const struct {
 	const char *sql;
-	int (*take)(sqlite3_stmt *stmt, struct result_page *p);
+	int (*read)(sqlite3_stmt *stmt, struct result_page *p);
 } parts[] = {
 	{"SELECT id, source, sequence, started_wall_ms, verdict, reason, late, document "
 	 "FROM result WHERE id IN " SQLITE_RESULTS_LEFT(MONITOR,
 		 "AND r.started_wall_ms >= ?2 AND r.started_wall_ms <= ?3 "
 		 "AND (r.started_wall_ms, r.id) < (?5, ?6) "
 		 "ORDER BY r.started_wall_ms DESC, r.id DESC LIMIT ?4"),
-		take_rows},
+		add_rows_to_page},
 	{"SELECT content, to_wall_ms FROM pack WHERE monitor = " MONITOR
 	 " AND to_wall_ms >= ?2 AND from_wall_ms <= min(?3, ?5) ORDER BY to_wall_ms DESC",
-		take_packs},
+		add_packs_to_page},
 };
 
-static int take_part(sqlite3 *db, size_t i, struct result_page *p, int limit)
+static int read_page_part(sqlite3 *db, size_t i, struct result_page *p, int limit)
 {
 	const struct result_filter *f = p->filter;
 	sqlite3_stmt *stmt = NULL;
@@ -66,13 +66,13 @@ static int take_part(sqlite3 *db, size_t i, struct result_page *p, int limit)
 		(void)sqlite3_bind_int(stmt, 4, limit);
 		(void)sqlite3_bind_int64(stmt, 5, f->after_started_wall_ms);
 		(void)sqlite3_bind_int64(stmt, 6, f->after_row);
-		rc = parts[i].take(stmt, p);
+		rc = parts[i].read(stmt, p);
 	}
 	(void)sqlite3_finalize(stmt);
 	return rc == SQLITE_DONE ? SQLITE_OK : rc;
 }
 
-/* The rows of the answer, with the probes that the sources stand for. */
+/* The rows of the response, with the probe of each source. */
 static json_t *list_of(sqlite3 *db, const struct result_page *p)
 {
 	json_t *list = json_array();
@@ -119,7 +119,7 @@ json_t *sqlite_query_results(struct sqlite_store *s, const struct result_filter 
 					 result_page_add, page_has_enough, &page});
 	recent_view_close(&recent);
 	for (size_t i = 0; rc == SQLITE_OK && i < ARRAY_LEN(parts); i++)
-		rc = take_part(db, i, &page, limit);
+		rc = read_page_part(db, i, &page, limit);
 	if (rc == SQLITE_OK)
 		list = list_of(db, &page);
 	(void)sqlite_end(db, rc);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Removes what is kept no longer from both databases of the SQLite backend, some hundred rows at a time. */
+/* Removes expired rows from both databases of the SQLite backend, some hundred at a time. */
 #include "coordinator/store/sqlite/sqlite.h"
 
 #define PRUNE_ROWS  500
@@ -21,7 +21,7 @@ static int64_t age_limit(sqlite3 *db, int64_t cutoff_wall_ms, int64_t now_wall_m
 		step_wall_ms, step_wall_ms, (long long)now_wall_ms, step_wall_ms);
 }
 
-/* A pack has results of an hour, and their sources are needed as long as its newest result is kept. So they go two hours later. */
+/* A pack has results of an hour, and their sources are needed as long as its newest result is kept. So sources are removed two hours later. */
 static int64_t unused_limit(sqlite3 *db, const struct expiry *expiry)
 {
 	return age_limit(db, expiry->results_wall_ms - 2 * HOUR_S * 1000, expiry->now_wall_ms);
@@ -79,8 +79,8 @@ static bool prune_audit(sqlite3 *db, const struct expiry *expiry)
 	       sqlite3_changes(db) > 0;
 }
 
-/* Gives free pages of the file back to the disk. IN_NEED: the log is made smaller, too. */
-static void give_back(sqlite3 *db, bool in_need)
+/* Returns free pages to the file system. IN_NEED: also truncates the write-ahead log. */
+static void release_free_pages(sqlite3 *db, bool in_need)
 {
 	(void)sqlite_run(db, "PRAGMA incremental_vacuum(200)");
 	if (in_need)
@@ -124,7 +124,7 @@ static bool has_recent_to_remove(
 	return oldest_wall_ms > 0 && (too_large || oldest_wall_ms < expiry->results_wall_ms);
 }
 
-/* Removes some old results. A failure is ignored here, because the next commit reports it. Removing rows needs some room,
+/* Removes some old results. A failure is ignored here, because the next commit reports it. Removing rows needs some space,
  * too, so on a full disk the reserve is used for it. */
 static bool prune_results(struct sqlite_store *s, const struct expiry *expiry)
 {
@@ -142,7 +142,7 @@ static bool prune_results(struct sqlite_store *s, const struct expiry *expiry)
 	if ((rc & 0xff) == SQLITE_FULL)
 		return sqlite_release_reserve(s);
 	if (deleted > 0) {
-		give_back(db, expiry->short_of_room);
+		release_free_pages(db, expiry->short_of_room);
 		return true;
 	}
 	if (limit > 0 && unused_limit(db, expiry) > 0)

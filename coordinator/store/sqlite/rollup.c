@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * Sums up and packs results in the background, when the hour in which they came is over: monitor after monitor, some hundred results
- * in one transaction. The row of the table `roll` says how far this has come. It changes together with the roll-ups, so each result is
- * counted exactly once, whenever the program is killed.
- *
- * This pass is for rows, which a stop, an import or an older version has left. Staged results (staged.h) need no such record.
+ * Rolls up and packs results in the background, when the hour of their arrival is over: monitor
+ * by monitor, some hundred results in one transaction. The row of the table `roll` records the
+ * progress. It changes together with the roll-ups, so each result is counted exactly once, even
+ * if the process is killed. This pass is for rows, which a stop, an import or an older version
+ * has left. Staged results (staged.h) need no such record.
  */
 #include "coordinator/store/sqlite/sqlite.h"
 
@@ -43,7 +43,7 @@ static const char *const roll_sql[ROLL_STATEMENT_COUNT] = {
 	[ROLL_PACK_ADD] =
 		"INSERT INTO pack(monitor, from_wall_ms, to_wall_ms, last_id, n, content) "
 		"VALUES(?1, ?2, ?3, ?4, ?5, ?6)",
-	/* Neighbours are as far from each other as their places in the order are. */
+	/* Consecutive sequence numbers have the same difference from their row numbers, which groups them into ranges. */
 	[ROLL_RANGES] =
 		"SELECT source, min(sequence), max(sequence), max(id) FROM "
 		"(SELECT source, sequence, id, sequence - row_number() OVER "
@@ -64,7 +64,7 @@ int sqlite_prepare_rollups(struct sqlite_store *s)
 	return sqlite_prepare(s->db[QUEUE_RESULTS], roll_sql, s->roll, ROLL_STATEMENT_COUNT);
 }
 
-/* ---- where probes are, or were */
+/* ---- the regions of probes */
 
 int sqlite_add_place(struct sqlite_store *s, const struct id *probe)
 {
@@ -146,18 +146,18 @@ static int reason_number(struct sqlite_store *s, const char *code, int *out)
 	return rc;
 }
 
-struct taking {
+struct accumulator {
 	struct sqlite_store *store;
 	struct bin **bins;
 	struct sqlite_packing *packing; /* NULL: the results are only summed up */
 	int64_t monitor;
-	int64_t last_id; /* of the results that were taken */
+	int64_t last_id; /* of the results that were read */
 	int n, rc;
 };
 
-static void take_result(void *taking, const struct packed_result *r)
+static void accumulate_result(void *accumulator, const struct packed_result *r)
 {
-	struct taking *t = taking;
+	struct accumulator *t = accumulator;
 	char reason[ROLLUP_REASON_SIZE];
 	struct rollup_facts facts;
 
@@ -171,7 +171,7 @@ static void take_result(void *taking, const struct packed_result *r)
 	t->n++;
 }
 
-static void take_rows(struct taking *t, sqlite3_stmt *rows)
+static void accumulate_rows(struct accumulator *t, sqlite3_stmt *rows)
 {
 	int rc = SQLITE_DONE;
 
@@ -181,7 +181,7 @@ static void take_rows(struct taking *t, sqlite3_stmt *rows)
 		for (int m = 0; m < PACKED_MEMBER_COUNT; m++)
 			r.member[m] = sqlite3_column_int64(rows, m);
 		t->monitor = sqlite3_column_int64(rows, COLUMN_MONITOR);
-		take_result(t, &r);
+		accumulate_result(t, &r);
 	}
 	(void)sqlite3_reset(rows);
 	if (t->rc == SQLITE_OK && rc != SQLITE_DONE)
@@ -190,23 +190,23 @@ static void take_rows(struct taking *t, sqlite3_stmt *rows)
 
 /* ---- stored roll-ups */
 
-/* About the room that a roll-up takes: its row, and the part of a page that stays empty. */
-static int64_t room_of(size_t counts_bytes)
+/* The approximate disk space of a roll-up: its row, and the part of a page that stays empty. */
+static int64_t stored_bytes_of(size_t counts_bytes)
 {
 	return (ROLLUP_ROW_BYTES + (int64_t)counts_bytes) * 4 / 3;
 }
 
-/* A stored roll-up that is damaged begins anew. */
+/* A damaged stored roll-up is restarted from zero. */
 static void add_stored(struct rollup *sum, sqlite3_stmt *row, int64_t *bytes)
 {
 	size_t size_bytes = (size_t)sqlite3_column_bytes(row, 0);
 
 	if (rollup_decode(sum, sqlite3_column_blob(row, 0), size_bytes) == -1)
 		rollup_clear(sum);
-	*bytes -= room_of(size_bytes);
+	*bytes -= stored_bytes_of(size_bytes);
 }
 
-/* Adds R to the stored roll-up of an hour or a day. BYTES changes by the room that this takes. */
+/* Adds R to the stored roll-up of an hour or a day. *BYTES is adjusted by the change in size. */
 static int merge(struct sqlite_store *s, int64_t series, bool daily, int64_t number,
 	const struct rollup *r, int64_t *bytes)
 {
@@ -228,7 +228,7 @@ static int merge(struct sqlite_store *s, int64_t series, bool daily, int64_t num
 	rollup_merge(&sum, r);
 	uint8_t *counts = rollup_encode(&sum, &size_bytes);
 	rollup_clear(&sum);
-	*bytes += room_of(size_bytes);
+	*bytes += stored_bytes_of(size_bytes);
 	(void)sqlite3_bind_blob64(stmt[1], 4, counts, size_bytes, free);
 	return sqlite_finish(stmt[1]);
 }
@@ -269,10 +269,10 @@ int sqlite_roll_up_results(struct sqlite_store *s, int64_t monitor,
 	const struct packed_result *results, size_t n, int64_t *bytes)
 {
 	struct bin *bins = NULL;
-	struct taking t = {.store = s, .bins = &bins, .monitor = monitor};
+	struct accumulator t = {.store = s, .bins = &bins, .monitor = monitor};
 
 	for (size_t i = 0; i < n; i++)
-		take_result(&t, &results[i]);
+		accumulate_result(&t, &results[i]);
 	for (size_t i = 0; t.rc == SQLITE_OK && i < n; i += PACK_ROWS)
 		t.rc = sqlite_put_pack(
 			s, monitor, results + i, n - i < PACK_ROWS ? n - i : PACK_ROWS);
@@ -286,7 +286,7 @@ int sqlite_roll_up_results(struct sqlite_store *s, int64_t monitor,
 
 struct pass {
 	int64_t done, top, monitor, reached;
-	int64_t bytes; /* about the room that all roll-ups take */
+	int64_t bytes; /* the approximate size of all roll-ups */
 };
 
 static struct pass read_pass(sqlite3 *db)
@@ -328,7 +328,7 @@ static int roll_monitor(struct sqlite_store *s, struct pass *p, struct bin **bin
 {
 	sqlite3_stmt *rows = s->roll[ROLL_OF_MONITOR];
 	struct sqlite_packing packing = {0};
-	struct taking t = {.store = s,
+	struct accumulator t = {.store = s,
 		.bins = bins,
 		.packing = &packing,
 		.monitor = p->monitor,
@@ -338,7 +338,7 @@ static int roll_monitor(struct sqlite_store *s, struct pass *p, struct bin **bin
 	(void)sqlite3_bind_int64(rows, 2, p->reached);
 	(void)sqlite3_bind_int64(rows, 3, p->top);
 	(void)sqlite3_bind_int(rows, 4, PACK_ROWS);
-	take_rows(&t, rows);
+	accumulate_rows(&t, rows);
 	p->reached = t.last_id;
 	*rc = sqlite_pack_end(s, p->monitor, &packing, t.rc);
 	if (*rc == SQLITE_OK && t.n < PACK_ROWS)
@@ -356,7 +356,7 @@ static int roll_some(struct sqlite_store *s, struct pass *p)
 	return put_bins(s, bins, rc, &p->bytes);
 }
 
-/* The newest result that came before the present hour. */
+/* The newest result that arrived before the present hour. */
 static int64_t newest_of_past_hours(sqlite3 *db, int64_t now_wall_ms)
 {
 	return sqlite_number(db, "SELECT max(last_id) FROM received WHERE +wall_ms < %lld",
@@ -461,12 +461,12 @@ int sqlite_roll_up_slice(struct sqlite_store *s, int64_t last_id)
 	struct pass p = read_pass(s->db[QUEUE_RESULTS]);
 	sqlite3_stmt *rows = s->roll[ROLL_OF_SLICE];
 	struct bin *bins = NULL;
-	struct taking t = {.store = s, .bins = &bins};
+	struct accumulator t = {.store = s, .bins = &bins};
 
 	if (last_id <= p.done)
 		return SQLITE_OK;
 	(void)sqlite3_bind_int64(rows, 1, last_id);
-	take_rows(&t, rows);
+	accumulate_rows(&t, rows);
 	int rc = put_bins(s, bins, t.rc, &p.bytes);
 	return rc == SQLITE_OK ? write_pass(s->db[QUEUE_RESULTS], &p) : rc;
 }

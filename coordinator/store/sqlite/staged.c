@@ -112,7 +112,7 @@ int staged_publish(struct sqlite_store *s, const struct head *h)
 	return rc;
 }
 
-/* ---- taking results out */
+/* ---- removing results */
 
 bool staged_oldest(sqlite3 *db, int *bucket, int64_t *received_wall_ms)
 {
@@ -139,7 +139,8 @@ int64_t staged_count(sqlite3 *db, int64_t max)
 }
 
 /* Moves the oldest rows of BUCKET into RECORDS, which the caller clears. */
-static int take_out(struct sqlite_store *s, int bucket, int64_t open_hour, struct buf *records)
+static int remove_oldest_rows(
+	struct sqlite_store *s, int bucket, int64_t open_hour, struct buf *records)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];
 	char *which = mem_printf(STAGED_PUBLISHED
@@ -172,7 +173,7 @@ static int take_out(struct sqlite_store *s, int bucket, int64_t open_hour, struc
 	return rc;
 }
 
-/* The results of a bucket, divided by monitor. */
+/* The results of a bucket, grouped by monitor. */
 struct division {
 	struct share {
 		int64_t monitor;
@@ -182,7 +183,8 @@ struct division {
 	size_t n, room;
 };
 
-static int divide(struct sqlite_store *s, struct division *d, const struct chunk_record *r)
+static int group_by_monitor(
+	struct sqlite_store *s, struct division *d, const struct chunk_record *r)
 {
 	int64_t source, monitor;
 	size_t i = 0;
@@ -208,10 +210,10 @@ int staged_pack(struct sqlite_store *s, int bucket, int64_t open_hour)
 	struct chunk_record r;
 	struct buf records;
 	int64_t rollup_bytes = 0;
-	int rc = take_out(s, bucket, open_hour, &records);
+	int rc = remove_oldest_rows(s, bucket, open_hour, &records);
 
 	for (size_t at = 0; rc == SQLITE_OK && chunk_take_record(&records, &at, &r);)
-		rc = divide(s, &d, &r);
+		rc = group_by_monitor(s, &d, &r);
 	for (size_t i = 0; i < d.n; i++) {
 		const struct share *of = &d.share[i];
 		if (rc == SQLITE_OK)
@@ -251,7 +253,7 @@ int staged_make_rows(struct sqlite_store *s)
 	while (rc == SQLITE_OK && staged_oldest(db, &bucket, &received_wall_ms)) {
 		struct chunk_record r;
 		struct buf records;
-		rc = take_out(s, bucket, -1, &records);
+		rc = remove_oldest_rows(s, bucket, -1, &records);
 		for (size_t at = 0; rc == SQLITE_OK && chunk_take_record(&records, &at, &r);) {
 			if (r.row < unused && r.received_wall_ms > renumbered_wall_ms)
 				renumbered_wall_ms = r.received_wall_ms;

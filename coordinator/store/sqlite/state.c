@@ -161,7 +161,7 @@ json_t *sqlite_query(void *backend, const struct query *q)
 	return list;
 }
 
-static void take_region(void *region, const struct id *id UNUSED, const json_t *probe)
+static void read_region_cb(void *region, const struct id *id UNUSED, const json_t *probe)
 {
 	mem_set(region, json_string_value(json_object_get(probe, "region")));
 }
@@ -175,7 +175,7 @@ char *sqlite_region_of(struct sqlite_store *s, const struct id *probe)
 	if (id_equal(probe, &witness))
 		return mem_strdup(STORE_WITNESS_REGION);
 	if (s->db[QUEUE_STATE]) /* a backup's copy of results.db has no state beside it */
-		(void)sql_each_object(&reader, STORE_PROBE, probe, take_region, &region);
+		(void)sql_each_object(&reader, STORE_PROBE, probe, read_region_cb, &region);
 	return region;
 }
 

@@ -100,7 +100,7 @@ static int check_state_file(const struct scan *scan)
 	return 0;
 }
 
-/* SQLite cannot see damage inside of a value. SQL gives a key and a value of some rows behind the key ?1. */
+/* SQLite cannot see damage inside of a value. SQL gives a key and a value of some rows after the key ?1. */
 static int check_values(const struct scan *scan, const char *table, const char *sql)
 {
 	int rc = 0;
