@@ -42,7 +42,7 @@ static bool parsing_step(void *arg)
 /* Returns NULL and a static sentence in *WHY if BODY has no list. */
 static struct list_reader *reader_of(const json_t *body, const char **why)
 {
-	static const struct list_name_rules rules = {name_form, name_hides};
+	static const struct list_name_rules rules = {name_form, name_has_invisible};
 	const char *text = member_text(body, "text"), *encoded = member_text(body, "base64url");
 	struct list_reader *reader = NULL;
 

@@ -174,7 +174,7 @@ static bool may_change(const struct applying *a, const struct object_type *type)
 	return a->request.rights >= type->role && !(type->unscoped && a->request.source->scope);
 }
 
-static void refuse_change(const struct object_type *type, const char *path, struct problems *p)
+static void reject_change(const struct object_type *type, const char *path, struct problems *p)
 {
 	problems_add(p, path, "changing this %s needs a key for all organizations with the role %s",
 		tr(type->noun), role_names[type->role]);
@@ -210,7 +210,7 @@ static json_t *index_identities(struct applying *a, const struct object_type *ty
 }
 
 /* Finds the stored object that WRITTEN replaces; each is found once. Problems are reported when the object is staged. */
-static const void *take_match(struct applying *a, const struct object_type *type, void *written)
+static const void *claim_match(struct applying *a, const struct object_type *type, void *written)
 {
 	struct problems ignored = {0};
 	const void *old = NULL;
@@ -247,7 +247,7 @@ static bool match(struct applying *a, struct put *put, struct problems *p)
 	void *written = object_new(type);
 	bool stages =
 		schema_decode_at(type->schema, SCHEMA_STRICT, put->in, written, put->path, p) == 0;
-	const void *old = stages ? take_match(a, type, written) : NULL;
+	const void *old = stages ? claim_match(a, type, written) : NULL;
 
 	put->replaces = old;
 	if (stages && type->check_in_file)
@@ -325,7 +325,7 @@ static const struct staged *put_unchanged(
 
 	if (staged && staged->kind == PLAN_UNCHANGED)
 		return staged;
-	refuse_change(put->type, put->path, p);
+	reject_change(put->type, put->path, p);
 	return NULL;
 }
 
@@ -505,7 +505,7 @@ static bool type_step(struct applying *a, const struct object_type *type, bool m
 		a->at++;
 		return true;
 	}
-	/* An object with a problem would look like one that the source has lost. */
+	/* An object with a problem would look like one that the source no longer has, and be pruned. */
 	if (a->request.source->prune && a->problems.total == 0 && monitors_valid)
 		prune(a, type);
 	return false;

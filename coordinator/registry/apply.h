@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Objects other than monitors as files have them: one list for each type that has `list`, and four for the receivers. Applying
+ * Applies the objects of a file other than monitors: one list for each type that has `list`, and the lists of the receivers. Applying
  * stages them in a transaction, which the plan of the monitors joins (plan.c). An export is the reverse.
  */
 #ifndef QUORATE_REGISTRY_APPLY_H
@@ -37,7 +37,7 @@ void apply_check(struct applying *a, struct problems *p);
 /* [{"type", "kind", "name", "organization", "changes", "warnings"}]; borrowed. */
 const json_t *apply_results(const struct applying *a);
 bool apply_changes_anything(const struct applying *a);
-/* Adds a warning to RESULT, which may be that of a monitor, if its changes take it from a source. */
+/* Adds a warning to RESULT, which may be that of a monitor, if its changes take it over from another source. */
 void apply_warn_of_takeover(json_t *result);
 
 /*

@@ -18,7 +18,7 @@ struct applying {
 	size_t of_source, pruned; /* stored objects of the source, and those that are removed */
 };
 
-/* Adds a result, and returns it (borrowed). CHANGES is taken; NULL: there are none. */
+/* Adds a result, and returns it (borrowed). Takes ownership of CHANGES; NULL: there are none. */
 json_t *apply_add_result(struct applying *a, const char *noun, enum plan_kind kind,
 	const char *organization, const char *name, json_t *changes);
 json_t *apply_add_object_result(struct applying *a, const struct object_type *type,
@@ -29,7 +29,7 @@ void apply_check_source(const struct applying *a, const char *name, const char *
 
 /* ---- apply_leftovers.c */
 
-/* Stages the removal of what the pruned organizations leave. All other objects are staged. */
+/* Stages the removal of the remaining objects of the pruned organizations. Call it after all other objects are staged. */
 void apply_set_aside(struct applying *a, struct problems *p);
 /* The request declares the organization NAME. */
 void apply_claim_leftovers(struct applying *a, const char *name);
@@ -54,7 +54,7 @@ struct rota_exception;
 bool receivers_item_was_called(const json_t *channel, const char *name);
 /* NAME, or the name of the channel or person of RC that has replaced it with `formerly`; a new text. */
 char *receivers_present_name(const struct receivers *rc, const char *name);
-/* The next take-over of OLD, behind AFTER (may be NULL), that has not ended at WALL_MS and that no rota of RC has; or NULL. */
+/* The next take-over of OLD, following AFTER (may be NULL), that has not ended at WALL_MS and that no rota of RC has; or NULL. */
 const struct rota_exception *rota_lost_take_over(const struct rota *old,
 	const struct rota_exception *after, const struct receivers *rc, int64_t wall_ms);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Sets aside what a pruned organization leaves, and restores or deletes it when a request declares the name again. See leftovers.h. */
+/* Sets aside the remaining objects of a pruned organization, and restores or deletes them when a request declares the name again. See leftovers.h. */
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/leftovers.h"
 #include "coordinator/registry/internal.h"
@@ -26,8 +26,8 @@ static json_t *add_result(struct applying *a, const struct object_type *type, en
 
 /* ---- pruning */
 
-/* An organization whose registration is pruned lives on if the request still has something of it. */
-static bool lives_on(const struct applying *a, const char *name)
+/* An organization whose registration is pruned still exists if the request has one of its objects. */
+static bool is_still_in_use(const struct applying *a, const char *name)
 {
 	const json_t *result;
 	size_t i;
@@ -59,7 +59,7 @@ static void set_aside(struct applying *a, json_t *result, struct problems *p)
 	char text[1024];
 
 	registry_refuse_organization_removal(a->registry, name, &refusals);
-	if (refusals.total || strcmp(name, ORGANIZATION_DEFAULT) == 0 || lives_on(a, name))
+	if (refusals.total || strcmp(name, ORGANIZATION_DEFAULT) == 0 || is_still_in_use(a, name))
 		return;
 	json_t *record = leftovers_new(name, source);
 
@@ -103,7 +103,7 @@ void apply_claim_leftovers(struct applying *a, const char *name)
 	leftovers_stage(a->request.transaction, name, NULL);
 }
 
-/* The name of a region, for example, may have been given away meanwhile. */
+/* Whether another object has the name of OBJECT by now, as can happen to a region. */
 static bool is_taken(struct applying *a, const struct object_type *type, const void *object)
 {
 	char *key = entry_key(type, object);
@@ -114,7 +114,7 @@ static bool is_taken(struct applying *a, const struct object_type *type, const v
 	return taken;
 }
 
-/* Takes OBJECT. */
+/* Takes ownership of OBJECT. */
 static void restore(
 	struct applying *a, const json_t *record, const struct object_type *type, void *object)
 {

@@ -323,7 +323,7 @@ static json_t *with_source(const json_t *document, const json_t *sources,
 	return item;
 }
 
-/* A file does not have the overrides, so its author does not know that they go with the rota NAME. */
+/* A file does not have the overrides, so its author does not know that they are removed with the rota NAME. */
 static void warn_of_overrides(const struct merge *m, const char *name, json_t *result)
 {
 	const struct rota *rota = rota_find(m->old, name);

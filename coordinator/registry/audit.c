@@ -22,12 +22,12 @@ struct subject {
 	const char *what, *name, *organization; /* organization: NULL if it belongs to none */
 	const struct schema *schema;
 	const void *old, *now; /* NULL: there was, or will be, none */
-	bool tried;            /* nothing changes */
+	bool tried;            /* a trial: nothing changes */
 };
 
-/* Adds an entry to B. CHANGES is taken. */
-static void note(struct registry *r, json_t *author, struct store_batch *b, const struct subject *s,
-	const struct id *id, json_t *changes)
+/* Adds an entry to B. Takes ownership of CHANGES. */
+static void add_audit_entry(struct registry *r, json_t *author, struct store_batch *b,
+	const struct subject *s, const struct id *id, json_t *changes)
 {
 	int64_t now_wall_ms = clock_wall_ms();
 	char at[TIME_TEXT_SIZE], text[ID_TEXT_SIZE];
@@ -69,7 +69,7 @@ void audit_object(
 		return;
 	if (type == &key_type)
 		use_names(r, &((const struct api_key *)any)->organizations, s.now != NULL);
-	note(r, author, b, &s, any, staged_changes(staged));
+	add_audit_entry(r, author, b, &s, any, staged_changes(staged));
 }
 
 void audit_pause(const struct change *change, struct store_batch *b, const struct monitor *m,
@@ -82,7 +82,7 @@ void audit_pause(const struct change *change, struct store_batch *b, const struc
 		.now = now};
 
 	if (change->author && (old || now))
-		note(change->registry, change->author, b, &s, &m->id, json_array());
+		add_audit_entry(change->registry, change->author, b, &s, &m->id, json_array());
 }
 
 void audit_change(const struct change *change, struct store_batch *b)
@@ -110,7 +110,8 @@ void registry_audit(struct registry *r, struct store_batch *b, const struct audi
 		.now = a->now};
 
 	if (r->author)
-		note(r, r->author, b, &s, &a->id, object_changes(s.schema, s.old, s.now));
+		add_audit_entry(
+			r, r->author, b, &s, &a->id, object_changes(s.schema, s.old, s.now));
 }
 
 void registry_audit_trial(
@@ -123,7 +124,7 @@ void registry_audit_trial(
 	struct store_batch *b = store_batch_new(r->store);
 
 	ensure(r->author);
-	note(r, r->author, b, &s, &a->id, changes);
+	add_audit_entry(r, r->author, b, &s, &a->id, changes);
 	store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
@@ -147,7 +148,7 @@ void audit_monitor(const struct change *change, struct store_batch *b, const str
 		past_use_name(change->registry, old->organization, false);
 	s.name = any->name;
 	s.organization = any->organization;
-	note(change->registry, change->author, b, &s, id,
+	add_audit_entry(change->registry, change->author, b, &s, id,
 		old && now ? monitor_changes(old, now)
 			   : json_pack("[{s:s, s:o, s:o}]", "path", "", "from", whole_monitor(old),
 				     "to", whole_monitor(now)));

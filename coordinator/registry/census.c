@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * How many monitors and probes each organization has had, month by month: the highest number of the month counts. A sudden jump
- * of these numbers is told, because it is often a mistake: half of a customer's monitors are gone, or there are twice as many.
+ * The number of monitors and probes of each organization by month: the month's maximum counts. A
+ * sudden jump is reported, because it is often a mistake: half of a customer's monitors are
+ * gone, or there are twice as many.
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/store/store_clock.h"
@@ -22,8 +23,8 @@
 struct census {
 	struct id id;
 	json_t *document;
-	int64_t monitors, probes; /* now, while they are counted */
-	bool seen;                /* the organization has something now */
+	int64_t monitors, probes; /* the current counts, during a census */
+	bool seen;                /* the organization has monitors or probes now */
 	UT_hash_handle hh;
 	char name[];
 };
@@ -94,11 +95,11 @@ json_t *census_last_settings(struct registry *r, const char *name)
 }
 
 void census_set_last_settings(
-	struct registry *r, const char *name, json_t *take, struct store_batch *b)
+	struct registry *r, const char *name, json_t *settings, struct store_batch *b)
 {
 	struct census *c = census_of(r, name);
 
-	json_object_update_new(member_or_add(c->document, "last_settings", json_object), take);
+	json_object_update_new(member_or_add(c->document, "last_settings", json_object), settings);
 	put(b, c);
 }
 
@@ -195,7 +196,7 @@ static bool has_jumped(int64_t before, int64_t now)
 	return before > 0 && change >= JUMP_LEAST && 2 * change >= before;
 }
 
-/* Compares with the count a day ago, and counts anew from the present one on when that is over, or a jump was told. */
+/* Reports a jump since the baseline count. The current count becomes the baseline after a day or after a jump. Returns whether it did. */
 static bool compare_day(struct census *c, int64_t wall_ms, census_fn fn, void *arg)
 {
 	int64_t since_wall_ms = json_integer_value(json_object_get(c->document, "since_wall_ms"));
@@ -220,7 +221,7 @@ static void store(struct registry *r, const struct census *c)
 	store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
-/* What people of an organization did is kept only as long as it wants. */
+/* Deletes personal data that is older than its organization's people_days. */
 static void expire_people(struct registry *r)
 {
 	struct store_batch *b = store_batch_new(r->store);
@@ -262,7 +263,7 @@ void registry_take_census(struct registry *r, int64_t wall_ms, census_fn fn, voi
 		r->store, STORE_PICTURE, &(struct id){{0}}, 1, expire_pictures_cb, r->store);
 }
 
-/* ---- for people */
+/* ---- for display */
 
 json_t *registry_months(struct registry *r, const char *organization)
 {

@@ -11,7 +11,8 @@
 #include <string.h>
 #include <utlist.h>
 
-#define AT_ONCE_MAX 50 /* items of a plan that hold nobody up */
+#define AT_ONCE_MAX                                                                                \
+	50 /* a plan with at most so many items is processed without yielding to the loop */
 
 void change_free(struct change *change)
 {
@@ -44,7 +45,7 @@ void change_reserve(struct change *change)
 	change->reserved = true;
 }
 
-/* Brings the oldest committed change, or a part of it, into memory. Returns whether more is to be done. */
+/* Applies the oldest committed change, or a part of it, in memory. Returns whether more remains. */
 static bool apply_step(void *arg)
 {
 	struct registry *r = arg;
@@ -80,7 +81,7 @@ void registry_work(
 		;
 }
 
-/* Changes become true in the order of their commits. */
+/* Changes are applied in the order of their commits. */
 static void change_done(void *arg, enum store_error error)
 {
 	struct change *change = arg, **last = &change->registry->committed;

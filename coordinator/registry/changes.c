@@ -165,8 +165,8 @@ static void diff(struct side from, struct side to, const char *path, json_t *cha
 	}
 }
 
-/* Takes all four. */
-static json_t *between(json_t *old, json_t *old_shown, json_t *now, json_t *now_shown)
+/* Takes ownership of all four documents. */
+static json_t *diff_documents(json_t *old, json_t *old_shown, json_t *now, json_t *now_shown)
 {
 	json_t *changes = json_array();
 
@@ -180,7 +180,7 @@ static json_t *between(json_t *old, json_t *old_shown, json_t *now, json_t *now_
 
 json_t *monitor_changes(const struct monitor *old, const struct monitor *now)
 {
-	return between(monitor_encode(old, SCHEMA_FULL),
+	return diff_documents(monitor_encode(old, SCHEMA_FULL),
 		monitor_encode(old, SCHEMA_FULL | SCHEMA_REDACT), monitor_encode(now, SCHEMA_FULL),
 		monitor_encode(now, SCHEMA_FULL | SCHEMA_REDACT));
 }
@@ -191,7 +191,7 @@ json_t *object_changes(const struct schema *schema, const void *old, const void 
 		return json_pack("[{s:s, s:o, s:o}]", "path", "", "from",
 			old ? schema_encode(schema, SCHEMA_REDACT, old) : json_null(), "to",
 			now ? schema_encode(schema, SCHEMA_REDACT, now) : json_null());
-	return between(schema_encode(schema, SCHEMA_FULL, old),
+	return diff_documents(schema_encode(schema, SCHEMA_FULL, old),
 		schema_encode(schema, SCHEMA_FULL | SCHEMA_REDACT, old),
 		schema_encode(schema, SCHEMA_FULL, now),
 		schema_encode(schema, SCHEMA_FULL | SCHEMA_REDACT, now));
@@ -199,5 +199,6 @@ json_t *object_changes(const struct schema *schema, const void *old, const void 
 
 json_t *document_changes(json_t *old, json_t *now)
 {
-	return between(json_incref(old), json_incref(old), json_incref(now), json_incref(now));
+	return diff_documents(
+		json_incref(old), json_incref(old), json_incref(now), json_incref(now));
 }

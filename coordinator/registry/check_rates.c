@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * How often the monitors of a host check it, together and from one probe. The limits are settled here,
- * when a monitor is registered: a schedule that is accepted can be kept. Confirmation rounds are not
- * counted, since they have room of their own (probe/engine/rate_limit.h, core/budget.h).
- *
- * The registry keeps the loads of all its monitors, and a plan has a table of what it changes. So the work
- * for a plan depends on its own size. Rates are whole numbers: what is added can be taken away again
- * without a rest.
+ * The combined rate at which monitors check a host, by all probes and by one. The limits are
+ * enforced here, when a monitor is registered, so an accepted schedule can be kept. Confirmation
+ * rounds are not counted, since they have their own budget (probe/engine/rate_limit.h,
+ * core/budget.h). The registry keeps the rates of all its monitors, and a plan has a table of
+ * its differences, so the work for a plan depends only on its own size. Rates are integers, so
+ * subtracting what was added leaves no rounding error.
  */
 #include "coordinator/registry/internal.h"
 
@@ -84,9 +83,9 @@ void check_rates_clear(struct check_rates **loads)
 	}
 }
 
-/* The probe that starts the fewest checks towards one host, of those that may check M; *N is their
- * number. NULL when none has announced a limit yet. */
-static const struct probe *slowest(struct registry *r, const struct monitor *m, int *n)
+/* The probe with the lowest limit of checks per host, among those that may check M; *N is their
+ * number. NULL if none has announced a limit yet. */
+static const struct probe *most_limited_probe(struct registry *r, const struct monitor *m, int *n)
 {
 	const struct probe *least = NULL;
 
@@ -103,7 +102,7 @@ static const struct probe *slowest(struct registry *r, const struct monitor *m, 
 	return least;
 }
 
-/* How often others check a host is nothing for a customer to know. */
+/* A customer must not learn how often others check a host. */
 static bool is_customers(const struct monitor *m)
 {
 	return strcmp(m->organization, ORGANIZATION_DEFAULT) != 0;
@@ -114,7 +113,7 @@ static void check_each(struct registry *r, const char *host, double all, double 
 	const struct monitor *m, const char *path, struct problems *p)
 {
 	int n;
-	const struct probe *probe = slowest(r, m, &n);
+	const struct probe *probe = most_limited_probe(r, m, &n);
 	double share = n > 0 && all / n < each ? all / n : each;
 
 	if (!probe || share / 60 <= (double)probe->announced.per_destination)

@@ -116,7 +116,7 @@ static void offer_way(struct choices *c, const struct receivers *rc, const struc
 
 	json_array_foreach (rc->channels, i, channel)
 		exists |= json_object_get(channel, person_ways[way].type) != NULL;
-	/* Names may have dots, and whatever is called like the way of a rota has precedence. */
+	/* Names may have dots, and an item with the same name as this way of a rota has precedence. */
 	if (owner->type == CHOICE_PERSON || rota_way_find(rc, value).rota)
 		choices_offer(c,
 			&(struct choice){CHOICE_WAY, value, text, owner->note, .unusual = !exists});

@@ -114,8 +114,8 @@ static int compare(const struct kept *a, const struct kept *b)
 	return order ? order : strcmp(a->value, b->value);
 }
 
-/* The place of K among the kept ones; beyond the limit if it is there already. */
-static size_t place_of(const struct choices *c, const struct kept *k)
+/* The index at which K belongs among the kept choices; SIZE_MAX if it is there already. */
+static size_t insertion_index(const struct choices *c, const struct kept *k)
 {
 	size_t low = 0, high = c->n;
 
@@ -140,7 +140,7 @@ void choices_offer(struct choices *c, const struct choice *choice)
 	struct kept k = {.type = choice->type, .folded = name_fold(text), .value = choice->value};
 
 	k.match = match_of(c, choice, k.folded);
-	size_t at = k.match == MATCH_NONE ? SIZE_MAX : place_of(c, &k);
+	size_t at = k.match == MATCH_NONE ? SIZE_MAX : insertion_index(c, &k);
 
 	if (at > q->limit || (q->kind->accepts && !q->kind->accepts(q, choice->value))) {
 		kept_clear(&k);

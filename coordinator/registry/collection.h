@@ -42,7 +42,7 @@ struct entry *entry_of(const void *object);
 char *entry_key(const struct object_type *type, const void *object);
 struct entry *collection_named(const struct collection *c, const char *key);
 struct entry *collection_get(const struct collection *c, const struct id *id);
-/* Takes OBJECT, whose key and id C must not have. */
+/* Takes ownership of OBJECT, whose key and id C must not have. */
 void collection_add(
 	struct collection *c, const struct object_type *type, void *object, bool sorted);
 /* The caller owns OBJECT afterwards. */
@@ -51,7 +51,7 @@ void collection_clear(struct collection *c, const struct object_type *type);
 int64_t collection_count(const struct collection *c, const char *owner);
 void collection_count_add(struct collection *c, const char *owner, int n);
 
-/* Takes OBJECT into the registry. One with the same id is replaced in place. Returns the registered object. */
+/* Moves the object TAKE into the registry. One with the same id is replaced in place. Returns the registered object. */
 void *objects_insert(struct registry *r, const struct object_type *type, void *take);
 /* The caller owns OBJECT afterwards. */
 void objects_unlink(struct registry *r, const struct object_type *type, void *object);

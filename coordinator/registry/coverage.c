@@ -290,7 +290,7 @@ static void resolve_monitors(const struct draft *d, const struct object_type *ty
 	}
 }
 
-/* What is written with a key of some organizations belongs to one of them. */
+/* An object that a key for some organizations writes must belong to one of them. */
 static void check_owner(struct coverage *c, const char *scope, struct problems *p)
 {
 	if (!c->organization && !scope_is_wide(scope))

@@ -24,7 +24,7 @@ struct coverage {
 	int match;           /* enum coverage_match */
 };
 
-/* The rows of a struct coverage that begins AT bytes behind the beginning of the object that a schema describes. */
+/* The rows of a struct coverage that begins AT bytes into the object that a schema describes. */
 /* clang-format off */
 #define COVERAGE_CRITERIA_FIELDS(at) \
 	{.name = "monitors", .type = FIELD_STRINGS, .refers = "monitor", .offset = (at) + offsetof(struct coverage, monitors), .max = COVERAGE_NAMES_MAX, \
@@ -54,10 +54,11 @@ size_t coverage_each_staged(struct registry *r, const struct coverage *c,
 bool coverage_is_union(const struct coverage *c);
 /* The names of the organizations that have such monitors, sorted. A new reference. */
 json_t *coverage_organizations(struct registry *r, const struct coverage *c);
-/* A text that is announced for C has to go to one organization. Returns the one that C selects without naming it, to be freed; NULL:
- * there is none, or P names several. */
+/* An announcement for C must go to one organization. Returns the one that C selects without
+ * naming it, which the caller frees. NULL: there is none, or there are several, which adds a
+ * problem to P. */
 char *coverage_audience(struct registry *r, const struct coverage *c, struct problems *p);
-/* Looks up what somebody with SCOPE (see registry_sees()) has written. Monitors are remembered by their ids, since they may be
+/* Validates and resolves C for an author with SCOPE (see registry_sees()). Monitors are stored by their ids, since they may be
  * renamed. */
 void coverage_check(struct registry *r, struct coverage *c, const char *scope, struct problems *p);
 /* The same for a selector of the object in DRAFT. It may keep the removed monitors of the version that it replaces. */
@@ -66,7 +67,7 @@ struct object_type;
 void coverage_check_draft(const struct draft *draft, const struct object_type *type,
 	struct coverage *c, struct problems *p);
 
-/* ---- coverage_report.c: what people are told about a selector */
+/* ---- coverage_report.c: describing a selector */
 
 /* Sets "covers" in OUT, "covered" with the first monitors as ORGANIZATION/NAME, and "organizations" if C names none. */
 void coverage_report(struct registry *r, const struct coverage *c, json_t *out);

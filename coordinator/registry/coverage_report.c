@@ -11,8 +11,9 @@
 #include <string.h>
 
 #define TITLE_PARTS_MAX 3
-#define WIDE            50 /* monitors, from which the report of a selector is kept */
-#define REPORTS_MAX     2000
+#define CACHED_MIN_MONITORS                                                                        \
+	50 /* the report of a selector with at least so many monitors is cached */
+#define REPORTS_MAX 2000
 
 /* The first monitors by organization and name. The last slot takes the one that drops out. */
 struct first {
@@ -82,7 +83,7 @@ void coverage_report(struct registry *r, const struct coverage *c, json_t *out)
 
 	if (!found) {
 		report(r, c, found = json_object());
-		if (json_integer_value(json_object_get(found, "covers")) >= WIDE)
+		if (json_integer_value(json_object_get(found, "covers")) >= CACHED_MIN_MONITORS)
 			json_object_set_new(r->reports, key, json_deep_copy(found));
 	}
 	json_object_update_new(out, found);

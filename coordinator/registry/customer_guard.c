@@ -188,7 +188,7 @@ static bool is_restricted(const char *scope)
 	return scope && registry_owns(scope, ORGANIZATION_DEFAULT);
 }
 
-static void refuse(const char *path, const char *noun, const char *name, struct problems *p)
+static void reject_guarded(const char *path, const char *noun, const char *name, struct problems *p)
 {
 	problems_add(p, path,
 		"%s '%.64s' is used for alerts that this key may not read; accepted: a key for all organizations "
@@ -205,7 +205,7 @@ static const json_t *guarded_item(const struct guard *g, const char *list, const
 }
 
 /* Reports the first item of LIST that is guarded in ONE, and differs in OTHER. With IN_REQUEST, ONE is the document that was sent. */
-static bool refuse_difference(const struct guard *one, const struct guard *other,
+static bool reject_difference(const struct guard *one, const struct guard *other,
 	const struct receivers_list *list, bool in_request, struct problems *p)
 {
 	const json_t *item;
@@ -219,7 +219,7 @@ static bool refuse_difference(const struct guard *one, const struct guard *other
 			json_equal(item, guarded_item(other, list->name, name)))
 			continue;
 		snprintf(path, sizeof(path), "%s[%zu]", list->name, i);
-		refuse(in_request ? path : list->name, list->noun, name, p);
+		reject_guarded(in_request ? path : list->name, list->noun, name, p);
 		return true;
 	}
 	return false;
@@ -238,8 +238,8 @@ void guard_check_receivers(const char *scope, const struct receivers *old,
 	struct guard before = guard_of(old, scope, held), after = guard_of(now, scope, held);
 
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
-		if (refuse_difference(&after, &before, &lists[i], true, p) ||
-			refuse_difference(&before, &after, &lists[i], false, p))
+		if (reject_difference(&after, &before, &lists[i], true, p) ||
+			reject_difference(&before, &after, &lists[i], false, p))
 			break;
 	guard_clear(&before);
 	guard_clear(&after);
@@ -253,7 +253,7 @@ void guard_check_secret(struct registry *r, const char *scope, const char *name,
 	struct guard g = guard_of(registry_receivers(r, ORGANIZATION_DEFAULT), scope, held);
 
 	if (json_object_get(g.secrets, secret_name_short(name)))
-		refuse(path, "secret", name, p);
+		reject_guarded(path, "secret", name, p);
 	guard_clear(&g);
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Who may check what: regions and organizations as operators registered them, and what each probe
- * announced of itself. The newest announcement of a probe is kept in the store, so that a monitor
- * can be judged while the probe is away.
+ * Which probe may check which monitor, by the registered regions and organizations and by the
+ * capabilities that each probe announced. A probe's newest announcement is stored, so that a
+ * monitor can be validated while the probe is offline.
  */
 #include "coordinator/registry/internal.h"
 
@@ -12,7 +12,7 @@
 
 #include <string.h>
 
-#define NAMED_MAX 3 /* probes that a refusal names */
+#define NAMED_MAX 3 /* probes that an error message names */
 
 /* ---- organizations and regions */
 
@@ -62,7 +62,7 @@ void scope_refuse(
 	free(words);
 }
 
-/* Whether one of the region names of M ("*", "@set", a name) takes in the region NAME. */
+/* Whether one of the region names of M ("*", "@set", a name) includes the region NAME. */
 static bool is_in_regions(struct registry *r, const struct monitor *m, const char *name)
 {
 	const struct region *region = registry_region(r, name);
@@ -88,7 +88,7 @@ bool registry_serves(struct registry *r, const struct probe *probe, const struct
 
 /* ---- announcements */
 
-/* A probe that was never seen is taken for able: it will say otherwise when it joins. */
+/* A probe that has never connected is assumed to be capable, until it announces otherwise. */
 enum restriction registry_restriction(const struct probe *probe, const struct monitor *m)
 {
 	if (probe->announced_wall_ms == UNSET)
@@ -112,23 +112,23 @@ bool registry_announce(
 {
 	json_t *fresh = schema_encode(&capabilities_schema, SCHEMA_WIRE, can);
 	json_t *known = schema_encode(&capabilities_schema, SCHEMA_WIRE, &probe->announced);
-	bool news = probe->announced_wall_ms == UNSET || !json_equal(fresh, known);
+	bool has_changed = probe->announced_wall_ms == UNSET || !json_equal(fresh, known);
 	struct problems problems = {0};
 
-	if (news) {
+	if (has_changed) {
 		schema_clear(&capabilities_schema, &probe->announced);
 		ensure(schema_decode(&capabilities_schema, SCHEMA_WIRE, fresh, &probe->announced,
-			       &problems) == 0); /* it was one a moment ago */
+			       &problems) == 0); /* it was just encoded */
 		probe->announced_wall_ms = wall_ms;
 		registry_set_policy(probe);
 		registry_store_probe(r, probe);
 	}
 	json_decref(fresh);
 	json_decref(known);
-	return news;
+	return has_changed;
 }
 
-/* ---- registering a monitor that nobody may check */
+/* ---- rejecting a monitor that no probe may check */
 
 static const char *field_of(enum restriction restriction)
 {
@@ -150,14 +150,14 @@ static const char *field_of(enum restriction restriction)
 	}
 }
 
-struct refusals {
+struct restrictions {
 	char text[240], remedy[RESTRICTION_TEXT_SIZE];
 	int n;
 	enum restriction restriction; /* the first one's */
 };
 
-static void note_refusal(struct refusals *all, const struct probe *probe, const struct monitor *m,
-	enum restriction restriction)
+static void add_restriction(struct restrictions *all, const struct probe *probe,
+	const struct monitor *m, enum restriction restriction)
 {
 	char words[RESTRICTION_TEXT_SIZE];
 	size_t used = strlen(all->text);
@@ -175,7 +175,7 @@ static void note_refusal(struct refusals *all, const struct probe *probe, const 
 void registry_judge(
 	struct registry *r, const struct monitor *m, const char *base, struct problems *p)
 {
-	struct refusals all = {.n = 0};
+	struct restrictions all = {.n = 0};
 	char more[32] = "";
 
 	for (const struct probe *probe = NULL; (probe = registry_next_probe(r, probe));) {
@@ -184,9 +184,9 @@ void registry_judge(
 		enum restriction restriction = registry_restriction(probe, m);
 		if (restriction == RESTRICTION_NONE)
 			return;
-		note_refusal(&all, probe, m, restriction);
+		add_restriction(&all, probe, m, restriction);
 	}
-	if (all.n == 0) /* nobody is registered yet */
+	if (all.n == 0) /* no probe is registered for it yet */
 		return;
 	if (all.n > NAMED_MAX)
 		tr_format(more, sizeof(more), ", and %d more", all.n - NAMED_MAX);

@@ -225,7 +225,7 @@ static bool one_stays(const struct emptied *e, const struct selector *s)
 	return !has_criteria(c) && one_stays_among(e, s, REFERENT_ORGANIZATION, c->organization);
 }
 
-/* Whether the plan takes the last monitor from S. *LAST gets the position of that monitor. */
+/* Whether the plan removes the last monitor from S. *LAST gets the position of that monitor. */
 static bool is_emptied(const struct emptied *e, const struct selector *s, size_t *last)
 {
 	struct search left = {e, s, e->before, stored, 0}, joined = {e, s, e->after, planned, 0};
@@ -236,7 +236,7 @@ static bool is_emptied(const struct emptied *e, const struct selector *s, size_t
 	return true;
 }
 
-/* The field of the I-th monitor whose change has taken it from S. */
+/* The field of the I-th monitor whose change removed it from S. */
 static const char *cause(const struct emptied *e, const struct selector *s, size_t i)
 {
 	if (!planned(e, i))
@@ -340,7 +340,7 @@ static void examine(struct emptied *e, const struct examined *x)
 
 /* ---- the steps */
 
-static bool takes_any(const struct plan *plan)
+static bool updates_or_removes_any(const struct plan *plan)
 {
 	for (size_t i = 0; i < plan->n; i++)
 		if (plan->item[i].kind == PLAN_UPDATE || plan->item[i].kind == PLAN_REMOVE)
@@ -357,7 +357,7 @@ struct emptied *emptied_new(
 		.plan = plan,
 		.scope = scope,
 		.removal_path = removal_path,
-		.n_indexed = takes_any(plan) ? 0 : plan->n,
+		.n_indexed = updates_or_removes_any(plan) ? 0 : plan->n,
 		.before = json_object(),
 		.after = json_object(),
 		.changed = json_object(),

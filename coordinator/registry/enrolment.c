@@ -166,7 +166,7 @@ const struct object_type enrolment_key_type = {
 	.applied = applied,
 };
 
-/* ---- probes come and go */
+/* ---- enrolling and expiring probes */
 
 static const struct enrolment_key *key_with_secret(struct registry *r, const char *secret)
 {

@@ -50,7 +50,7 @@ static void name_monitors(struct registry *r, json_t *ids, const char *organizat
 	}
 }
 
-/* Turns DOCUMENT, which SCHEMA describes, into what people write. */
+/* Turns DOCUMENT, which SCHEMA describes, into the form that a file has. */
 static void to_written(
 	struct registry *r, const struct schema *schema, json_t *document, const char *organization)
 {
@@ -162,7 +162,7 @@ static bool add_owner(void *arg, const char *name)
 	return false;
 }
 
-/* Once an organization is registered, unknown names are refused. So a file with one has to declare the other OWNERS. */
+/* Once an organization is registered, unknown names are rejected. So a file with one has to declare the other OWNERS. */
 static void declare_owners(struct registry *r, json_t *lists, json_t *owners, const char *scope)
 {
 	const char *name;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * What a monitor's electorate is made of: the regions it names, and the failure domains among the
- * registered probes that may check it. Who is alive has no say in any of it.
+ * What determines a monitor's seats: the regions that it names, and the failure domains of the
+ * registered probes that may check it. Whether a probe is online does not matter here.
  */
 #include "coordinator/registry/failure_domains.h"
 
@@ -53,8 +53,8 @@ void registry_check_sets_remain(struct registry *r, const struct region *gone, s
 	}
 }
 
-/* Tells of SET, which no region is in, with the nearest that there is. */
-static void refuse_set(struct registry *r, const char *path, const char *set,
+/* Reports that no region is in SET, and suggests the most similar set. */
+static void reject_unknown_set(struct registry *r, const char *path, const char *set,
 	const char *organization, struct problems *p)
 {
 	const char *near = NULL, *names[64];
@@ -91,7 +91,7 @@ void registry_check_regions(
 		if (strcmp(name, "*") == 0)
 			continue;
 		if (name[0] == '@' && !set_exists(r, name + 1, m->organization))
-			refuse_set(r, path, name + 1, m->organization, p);
+			reject_unknown_set(r, path, name + 1, m->organization, p);
 		else if (name[0] != '@' && !region_exists(r, name, m->organization))
 			registry_region_problem(r, path, name, m->organization, p);
 	}
@@ -202,7 +202,7 @@ uint64_t registry_domain(struct registry *r, const struct probe *probe, enum fai
 	return hash_text(domain_name(r, probe, level));
 }
 
-/* ---- the policy over them */
+/* ---- the quorum policy */
 
 int registry_count_seats(struct registry *r, const struct monitor *m)
 {
@@ -258,14 +258,14 @@ void registry_check_policy(struct registry *r, const struct monitor *m, bool sea
 	enum failure_domain level = (enum failure_domain)m->domain;
 	int n = registry_count_seats(r, m);
 
-	if (n == 0) /* nobody is registered yet */
+	if (n == 0) /* no probe is registered for it yet */
 		return;
 	if (seats_given && n < m->quorum.seats) {
 		problems_add_at(p, base, "quorum.seats",
 			"%d seats need as many %s; %d %s with a registered probe that may check it; accepted: at most %d, or no number, which uses all",
 			(int)m->quorum.seats, domains_word(level, 2), n,
 			n == 1 ? "is there" : "are there", n);
-		return; /* what follows from it needs no sentence of its own */
+		return; /* the remaining errors would only follow from this one */
 	}
 	check_share(m, &m->quorum.down, "quorum.down", n, base, p);
 	check_share(m, &m->quorum.up, "quorum.up", n, base, p);

@@ -75,7 +75,7 @@ struct tenure *tenure_end(
 /* NOW continues FROM in another organization. Adds to B and returns an empty first tenure with the ids that it had, the latest first. */
 struct tenure *tenure_of_move(
 	struct store_batch *b, const struct registered *from, const struct monitor *now);
-/* Gives TAKE to its monitor after the commit. */
+/* Adds the tenure TAKE to its monitor after the commit, and takes ownership of it. */
 void tenure_keep(struct registry *r, struct tenure *take);
 void tenure_free(struct tenure *tenure); /* may be NULL */
 /* Loads the tenures of the registered monitors. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * API keys: their fields, who may use them, their coming and going. A key is kept as a hash; its text is shown once, when it
- * is made.
+ * API keys: their fields, who may use them, their creation and removal. A key is stored as a
+ * hash; its text is shown once, when it is created.
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/secret_urls.h"
@@ -140,7 +140,7 @@ void registry_key_used(struct registry *r, const struct api_key *key, int64_t wa
 	store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
-/* ---- coming and going */
+/* ---- creation and removal */
 
 static void add_line(char **lines, const char *line)
 {
@@ -148,7 +148,7 @@ static void add_line(char **lines, const char *line)
 		mem_append(lines, "%s%s", *lines ? "\n" : "", line);
 }
 
-/* What follows from the fields of KEY, which may have been stored by an older version. */
+/* Computes the scope and the rights of a key, which an older version may have stored. */
 static void derive(void *object)
 {
 	struct api_key *key = object;
@@ -166,7 +166,7 @@ static void clear(void *key)
 	mem_set(&((struct api_key *)key)->scope, NULL);
 }
 
-/* Whether the key opens nothing beyond SCOPE. */
+/* Whether the key gives no access beyond SCOPE. */
 static bool owned_by(const void *object, const char *scope)
 {
 	const struct api_key *key = object;
@@ -211,7 +211,8 @@ static void check(const struct draft *d, struct problems *p)
 	const struct api_key *key = d->object;
 	char why[NAME_WHY_SIZE];
 
-	if (key->name && name_hides(key->name, why)) /* it says who acknowledged an alert */
+	if (key->name && name_has_invisible(key->name,
+				 why)) /* the name identifies who acknowledged an alert */
 		problems_add(p, "name", "'%s': %s", key->name, why);
 	if ((key->organization || key->organizations.n > 0) && key->role == ROLE_OPERATOR)
 		problems_add(p, "role",

@@ -31,10 +31,10 @@ json_t *leftovers_find(struct registry *r, const char *organization);
 
 /* T will store the record TAKE of ORGANIZATION, or delete the stored one if TAKE is NULL. */
 void leftovers_stage(struct transaction *t, const char *organization, json_t *take);
-/* Adds what T has staged to B. This is true in memory at once, so a failed commit needs leftovers_undo(). */
+/* Adds what T has staged to B. It takes effect in memory at once, so a failed commit needs leftovers_undo(). */
 void leftovers_write(struct transaction *t, struct store_batch *b);
 void leftovers_undo(struct transaction *t);
-/* Deletes the record of ORGANIZATION in a batch of its own. Returns false if there is none; DONE, which may be NULL, does not come then. */
+/* Deletes the record of ORGANIZATION in a batch of its own. Returns false if there is none; DONE, which may be NULL, is not called then. */
 bool leftovers_delete(struct registry *r, const char *organization, store_done_fn done, void *arg);
 /* The same for one secret, by its whole NAME. */
 bool leftovers_delete_secret(struct registry *r, const char *name, store_done_fn done, void *arg);

@@ -123,7 +123,7 @@ static bool is_former(const struct walk *w, const char *id, const char **name)
 {
 	const struct registered *entry = find_registered(w->registry, id);
 
-	/* Version 0.1 kept the id of a moved monitor, whose name is now another organization's business. */
+	/* Version 0.1 kept the id of a moved monitor, whose name now belongs to another organization and stays hidden. */
 	if (entry && !registry_sees(w->owner, entry->m.organization)) {
 		*name = NULL;
 		return true;

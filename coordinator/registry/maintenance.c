@@ -9,7 +9,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
-#define KEEP_MS    (INT64_C(7) * 86400000) /* one that is over, for people who look back */
+#define KEEP_MS    (INT64_C(7) * 86400000) /* how long an ended maintenance is kept, for reference */
 #define REASON_MAX 500
 
 static int check_at(const void *value, const char **why)
@@ -53,7 +53,7 @@ const struct schema maintenance_schema = {.name = "maintenance", .fields = field
 	.size_bytes = offsetof(struct maintenance, on)};
 // clang-format on
 
-/* ---- when */
+/* ---- windows */
 
 static bool recurs(const struct maintenance *mt)
 {
@@ -81,18 +81,18 @@ static bool window_at(const struct maintenance *mt, int64_t wall_ms, struct wind
 	return recurrence_window(&r, wall_ms, out);
 }
 
-/* Where in its windows it is at WALL_MS. */
-static void place(struct maintenance *mt, int64_t wall_ms)
+/* Updates the current or next window of MT for WALL_MS. */
+static void update_window(struct maintenance *mt, int64_t wall_ms)
 {
-	mt->looked_wall_ms = wall_ms;
+	mt->evaluated_wall_ms = wall_ms;
 	mt->more = window_at(mt, wall_ms, &mt->window);
 	mt->on = mt->more && wall_ms >= mt->window.from_wall_ms;
 }
 
-/* Whether its place may be another one by now; a clock that was set back is looked at, too. */
+/* Whether its window may have changed by WALL_MS, which includes a clock that was set back. */
 static bool is_due(const struct maintenance *mt, int64_t wall_ms)
 {
-	if (wall_ms < mt->looked_wall_ms)
+	if (wall_ms < mt->evaluated_wall_ms)
 		return true;
 	return mt->more && wall_ms >= (mt->on ? mt->window.to_wall_ms : mt->window.from_wall_ms);
 }
@@ -146,7 +146,7 @@ int64_t registry_maintenance_ended_at(struct registry *r, const struct monitor *
 	return latest_wall_ms;
 }
 
-static void tell(struct registry *r, struct maintenance *mt, const char *what)
+static void announce_change(struct registry *r, struct maintenance *mt, const char *what)
 {
 	char id[ID_TEXT_SIZE], to[TIME_TEXT_SIZE] = "-";
 
@@ -170,17 +170,17 @@ void registry_step_maintenances(struct registry *r, int64_t wall_ms)
 		bool was_on = mt->on;
 
 		if (is_due(mt, wall_ms))
-			place(mt, wall_ms);
+			update_window(mt, wall_ms);
 		if (mt->on != was_on)
-			tell(r, mt, mt->on ? "begun" : "over");
+			announce_change(r, mt, mt->on ? "begun" : "over");
 	}
 	objects_expire(r, &maintenance_type, store_clock_cutoff(store_clock_of(r->store), KEEP_MS),
 		has_ended);
 }
 
-/* ---- what people write */
+/* ---- validation */
 
-static void check_when(struct maintenance *mt, struct problems *p)
+static void check_one_time(struct maintenance *mt, struct problems *p)
 {
 	int64_t now_wall_ms = mt->created_wall_ms;
 
@@ -207,7 +207,7 @@ static void check_when(struct maintenance *mt, struct problems *p)
 		problems_add(p, "to", "accepted: at most 366 days after from");
 }
 
-static void check_again(struct maintenance *mt, struct problems *p)
+static void check_recurring(struct maintenance *mt, struct problems *p)
 {
 	if (!mt->at)
 		problems_add(p, "at", "missing; accepted: a time of day such as 02:00");
@@ -220,13 +220,15 @@ static void check_again(struct maintenance *mt, struct problems *p)
 		problems_add(p, "to", "is in the past; accepted: a future time");
 	if (!mt->zone)
 		mt->zone = mem_strdup("UTC");
-	else if (!recurrence_zone_known(mt->zone)) /* no field rule: what is stored must load */
+	else if (
+		!recurrence_zone_known(
+			mt->zone)) /* not a rule of the field, because stored objects must still load */
 		problems_add(p, "zone",
 			"'%s' is not a time zone of this system; accepted: an IANA name such as Asia/Tokyo or Europe/Berlin",
 			mt->zone);
 	if (p->total)
 		return;
-	place(mt, mt->created_wall_ms);
+	update_window(mt, mt->created_wall_ms);
 	if (!mt->more)
 		problems_add(p, "every", "no window lies between from and to");
 }
@@ -242,14 +244,14 @@ static void check(const struct draft *d, struct problems *p)
 	if (mt->announce && !p->total)
 		mt->announced_to = coverage_audience(d->registry, &mt->about, p);
 	if (recurs(mt))
-		check_again(mt, p);
+		check_recurring(mt, p);
 	else
-		check_when(mt, p);
+		check_one_time(mt, p);
 }
 
 static void derive(void *mt)
 {
-	place(mt, clock_wall_ms());
+	update_window(mt, clock_wall_ms());
 }
 
 static void applied(struct registry *r, void *object, bool removed)
@@ -259,7 +261,10 @@ static void applied(struct registry *r, void *object, bool removed)
 	derive(mt);
 	if (removed)
 		mt->on = mt->more = false;
-	tell(r, mt, removed ? "removed" : mt->ended_wall_ms == UNSET ? "added" : "ended");
+	announce_change(r, mt,
+		removed                      ? "removed"
+		: mt->ended_wall_ms == UNSET ? "added"
+					     : "ended");
 }
 
 /* ---- in files */

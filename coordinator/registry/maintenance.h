@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Maintenances: windows of time, once or again and again, in which somebody works on what monitors
- * look at. It goes on being checked; alerts do not open (core/watch's BLOCK_MAINTENANCE). Part of the
- * registry: kept in the store, loaded with it, told of by CHANGED_MAINTENANCE.
+ * Maintenances: one-time or recurring windows in which somebody works on the targets of
+ * monitors. Checks continue, but no alerts open (BLOCK_MAINTENANCE in core/watch.h). They are
+ * part of the registry, which stores and loads them, and reports changes with
+ * CHANGED_MAINTENANCE.
  */
 #ifndef QUORATE_MAINTENANCE_H
 #define QUORATE_MAINTENANCE_H
@@ -27,29 +28,29 @@ struct maintenance {
 	char *announce;     /* what status pages say about it; NULL: nothing */
 	char *announced_to; /* the only organization whose pages say it; NULL: all that it covers */
 	int64_t created_wall_ms;
-	int64_t ended_wall_ms; /* windows that began before were ended by hand; UNSET: none */
+	int64_t ended_wall_ms; /* when a window was last ended by hand; UNSET: never */
 	char *source;          /* see SOURCE_FIELD() */
 	bool by_customer;      /* its last author does not act for the provider */
-	/* of this run, not stored */
-	bool on;              /* within `window` */
-	bool more;            /* `window` is under way or to come; false: all are over */
-	struct window window; /* the one under way, else the next */
-	int64_t looked_wall_ms;
+	/* runtime state, not stored */
+	bool on;   /* within `window` */
+	bool more; /* `window` is current or in the future; false: all windows are over */
+	struct window window; /* the current window, or else the next */
+	int64_t evaluated_wall_ms;
 };
 extern const struct schema maintenance_schema;
 
-/* The one that M is in now, of several the one that ends last; NULL: none. */
+/* The maintenance that covers M now; of several, the one that ends last. NULL: none. */
 const struct maintenance *registry_maintenance_of(struct registry *r, const struct monitor *m);
 /* The last instant of the windows of M that contain WALL_MS; UNSET: none does. A recurring window that was ended by hand no longer counts. */
 int64_t registry_maintenance_until(struct registry *r, const struct monitor *m, int64_t wall_ms);
 /* The end of M's last window that was over at WALL_MS; UNSET: there was none in the week before. */
 int64_t registry_maintenance_ended_at(struct registry *r, const struct monitor *m, int64_t wall_ms);
 
-/* Ends the window under way, for all that MT is about. -1: there is none under way. */
+/* Ends the current window of the maintenance ID, for all its monitors. -1: none is current. */
 MUST_CHECK int registry_end_maintenance(
 	struct registry *r, const struct id *id, const char *by, registry_done_fn done, void *arg);
-/* To be called about once a second: windows that begin and end by WALL_MS. Listeners are told of
- * each; what was over for a week is forgotten. */
+/* Call it about once a second: begins and ends the windows that are due at WALL_MS, and notifies
+ * the listeners of each. A one-time maintenance is deleted a week after its end. */
 void registry_step_maintenances(struct registry *r, int64_t wall_ms);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Mutes: from now until a time, nobody is notified of the alerts of some monitors (law 7 of
- * core/planner/planner.h). Nothing else reads them: states, alerts, the ledger and status pages go on.
+ * core/planner/planner.h). Nothing else reads them: states, alerts, the ledger and status pages are not affected.
  */
 #ifndef QUORATE_REGISTRY_MUTES_H
 #define QUORATE_REGISTRY_MUTES_H

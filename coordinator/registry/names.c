@@ -8,10 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define IDEOGRAPHIC_SPACE 0x3000 /* as wide as a letter: it is seen */
+#define IDEOGRAPHIC_SPACE 0x3000 /* as wide as a letter, so it is visibly different */
 #define BLACK_FLAG        0x1f3f4
 
-/* ---- one form */
+/* ---- normalization */
 
 static bool is_plain(const char *name)
 {
@@ -34,15 +34,15 @@ static bool is_blank(gunichar c)
 	return g_unichar_type(c) == G_UNICODE_SPACE_SEPARATOR;
 }
 
-/* TEXT without blanks around it, and with ' ' for spaces that look like it. In place: none is shorter. */
-static void tidy_blanks(char *text)
+/* Trims TEXT, and replaces spaces that look like ' ' with it. This works in place, since none has fewer bytes. */
+static void normalize_spaces(char *text)
 {
 	char *to = text, *end = text;
 
 	for (const char *from = text; *from;) {
 		gunichar c = g_utf8_get_char(from);
 
-		from = next_char(from); /* before something is written there */
+		from = next_char(from); /* before that position is overwritten */
 		if (is_blank(c) && to == text)
 			continue;
 		to += g_unichar_to_utf8(is_blank(c) && c != IDEOGRAPHIC_SPACE ? ' ' : c, to);
@@ -59,7 +59,7 @@ char *name_form(const char *name)
 
 	if (!normal)
 		return NULL;
-	tidy_blanks(normal);
+	normalize_spaces(normal);
 	if (strcmp(normal, name) != 0)
 		form = mem_strdup(normal);
 	g_free(normal);
@@ -96,7 +96,7 @@ bool name_same(const char *a, const char *b)
 	return same;
 }
 
-/* ---- what nobody can see */
+/* ---- invisible characters */
 
 /* Unicode's property Default_Ignorable_Code_Point, line separators and the empty Braille pattern. */
 static const struct {
@@ -129,7 +129,7 @@ static const struct {
 	{0xe0000, 0xe0fff, "tag"},
 };
 
-/* Whether C changes how BEFORE, the last character that is seen, looks: joiners in Arabic, Indian scripts
+/* Whether C changes how BEFORE, the last visible character, looks: joiners in Arabic, Indian scripts
  * and emoji, variants of emoji, digits and Chinese characters, the letters of regional flags. */
 static bool is_needed(gunichar c, gunichar before)
 {
@@ -142,7 +142,7 @@ static bool is_needed(gunichar c, gunichar before)
 	return c >= 0xe0020 && c <= 0xe007f && before == BLACK_FLAG;
 }
 
-bool name_hides(const char *name, char why[NAME_WHY_SIZE])
+bool name_has_invisible(const char *name, char why[NAME_WHY_SIZE])
 {
 	gunichar before = 0;
 	int n = 1;

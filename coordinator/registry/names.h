@@ -2,7 +2,7 @@
 /*
  * Names as people type them. The same name can come as different bytes: a Mac writes ガ as two
  * characters, a web page has no-break spaces, a spreadsheet leaves a blank behind. Such names are one
- * name. A name with a character that nobody can see is refused.
+ * name. A name with a character that nobody can see is rejected.
  */
 #ifndef QUORATE_REGISTRY_NAMES_H
 #define QUORATE_REGISTRY_NAMES_H
@@ -19,8 +19,8 @@ bool name_same(const char *a, const char *b);
 char *name_fold(const char *text);
 
 #define NAME_WHY_SIZE 128
-/* Whether nobody can see a character of NAME; WHY names it. Where emoji and scripts need such
- * characters they are not meant. */
-bool name_hides(const char *name, char why[NAME_WHY_SIZE]);
+/* Whether NAME has an invisible character; WHY names it. Those that emoji and some scripts need
+ * are accepted. */
+bool name_has_invisible(const char *name, char why[NAME_WHY_SIZE]);
 
 #endif

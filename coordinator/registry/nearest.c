@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What somebody probably meant by a name that nothing has. */
+/* Suggests the most similar existing name for one that was not found. */
 #include "coordinator/registry/internal.h"
 
 #include "proto/base/nearest.h"
@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-#define AMONG_MAX 20000 /* a hint is not worth more */
+#define AMONG_MAX 20000 /* names compared; a hint is not worth more work */
 
 const char *registry_nearest(
 	struct registry *r, enum store_kind kind, const char *name, const char *scope)

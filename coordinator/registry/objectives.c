@@ -66,7 +66,7 @@ static const struct objective *find_replaced(const struct draft *d, const struct
 	return n == 1 ? found : NULL;
 }
 
-/* An objective belongs to one organization. If nobody says to which, its first monitor does. */
+/* An objective belongs to one organization: if none is given, to that of its first monitor. */
 static void decode(const struct draft *d, struct problems *p)
 {
 	struct registry *r = d->registry;

@@ -44,7 +44,7 @@ static void obstacles_report(
 	*o = (struct obstacles){0};
 }
 
-static void refuse_staged_monitor(const struct monitor *m, bool in_flight UNUSED,
+static void report_staged_monitor(const struct monitor *m, bool in_flight UNUSED,
 	const char *organization, struct problems *p)
 {
 	struct obstacles o = {0};
@@ -55,7 +55,7 @@ static void refuse_staged_monitor(const struct monitor *m, bool in_flight UNUSED
 }
 
 /* Routes, rotas, groups and people are in the way only because they keep channels and senders from being removed. */
-static void refuse_receivers(const struct receivers *rc, struct problems *p)
+static void report_receivers(const struct receivers *rc, struct problems *p)
 {
 	static const struct {
 		const char *noun, *list;
@@ -76,7 +76,7 @@ static void refuse_receivers(const struct receivers *rc, struct problems *p)
 	json_decref(document);
 }
 
-static void refuse_provider_routes(const struct receivers *rc, const char *name, struct problems *p)
+static void report_provider_routes(const struct receivers *rc, const char *name, struct problems *p)
 {
 	const struct alert_route *route = route_naming(rc, name);
 
@@ -106,12 +106,12 @@ void registry_refuse_organization_removal(struct registry *r, const char *name, 
 				obstacles_add(&o, object_title(type, object));
 		obstacles_report(&o, type->noun, type->plural, p);
 	}
-	refuse_receivers(registry_receivers(r, name), p);
-	refuse_provider_routes(registry_receivers(r, ORGANIZATION_DEFAULT), name, p);
+	report_receivers(registry_receivers(r, name), p);
+	report_provider_routes(registry_receivers(r, ORGANIZATION_DEFAULT), name, p);
 	/* The Ansible module `apply` looks for the message of each key. */
 	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
 		if (key->scope && registry_sees(key->scope, name))
 			problems_add(p, "name", "the API key '%s' is for it; remove it first",
 				key->name);
-	staged_each_monitor(r, refuse_staged_monitor, name, p);
+	staged_each_monitor(r, report_staged_monitor, name, p);
 }

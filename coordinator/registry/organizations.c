@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Organizations: customers, or departments, whose monitors are apart from those of others. An organization exists as soon as
- * something names it. Registered, it has a name for people, contacts, quotas of its own and defaults for its monitors. From
- * the first registered one on, a name that is not known is refused: it is a typing error then.
+ * Organizations: customers or departments whose monitors are separate from those of others. An
+ * organization exists as soon as an object names it. A registered one also has a display name,
+ * contacts, quotas and defaults for its monitors. Once one is registered, unknown names are
+ * rejected as typing errors.
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/zones.h"
@@ -153,7 +154,7 @@ const char *registry_time_zone(struct registry *r, const char *organization)
 	return o && o->time_zone ? o->time_zone : "UTC";
 }
 
-/* Whether the defaults of O fit into a monitor of KIND. What is wrong goes to P. */
+/* Validates the defaults of O for a monitor of KIND, and adds errors to P. */
 static void check_defaults_of(const struct organization *o, int kind, struct problems *p)
 {
 	static const char *const targets[] = {[TARGET_HOST] = "example.com",

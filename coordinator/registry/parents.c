@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Who a monitor's parents are. They are named as people name monitors, by id, external_id or name,
- * within the organization. Older versions let a parent be removed; its name then holds nothing back.
+ * Resolves the parents of a monitor. They are named by id, external_id or name, within the
+ * organization. Older versions let a parent be removed; its name then suppresses no alerts.
  */
 #include "coordinator/registry/internal.h"
 #include "proto/base/nearest.h"
@@ -18,9 +18,9 @@ const struct registered *registry_parent(
 	return registry_monitor_find(r, m->organization, text);
 }
 
-/* ---- what a plan makes of them */
+/* ---- parents as they would be after a plan */
 
-/* A walk up from the monitor FROM. */
+/* A traversal of the ancestors of the monitor FROM. */
 struct climb {
 	struct registry *r;
 	struct mark *marks;
@@ -28,7 +28,7 @@ struct climb {
 	const struct monitor *seen[ANCESTORS_MAX];
 	int n_seen;
 	bool too_many;
-	char circle[240]; /* "a needs b, which needs a"; "": none found */
+	char cycle[240]; /* "a needs b, which needs a"; "": none found */
 };
 
 /* The monitor of the plan that has TEXT as its external_id or name. */
@@ -85,19 +85,19 @@ static bool was_seen(struct climb *c, const struct monitor *m)
 	return c->too_many;
 }
 
-/* Depth is bounded: nobody is climbed twice. WAY: the sentence so far. */
+/* The depth is bounded, because no monitor is visited twice. WAY: the description of the path so far. */
 static void climb(struct climb *c, const struct monitor *m, const char *way)
 {
-	for (size_t i = 0; i < m->parents.n && !c->circle[0]; i++) {
+	for (size_t i = 0; i < m->parents.n && !c->cycle[0]; i++) {
 		const struct monitor *parent =
 			registry_parent_after(c->r, c->marks, m, m->parents.item[i]);
-		char further[sizeof(c->circle)];
+		char further[sizeof(c->cycle)];
 		if (!parent)
 			continue;
 		snprintf(further, sizeof(further), "%.150s%s '%.48s'", way,
 			m == c->from ? " needs" : ", which needs", parent->name);
 		if (id_equal(&parent->id, &c->from->id))
-			memcpy(c->circle, further, sizeof(further));
+			memcpy(c->cycle, further, sizeof(further));
 		else if (!was_seen(c, parent))
 			climb(c, parent, further);
 	}
@@ -136,8 +136,8 @@ void registry_check_parents(struct registry *r, const struct monitor *m, struct 
 	check_known(&c, m, base, p);
 	snprintf(way, sizeof(way), "'%.48s'", m->name);
 	climb(&c, m, way);
-	if (c.circle[0])
-		problems_add(p, path, "a circle: %s", c.circle);
+	if (c.cycle[0])
+		problems_add(p, path, "a circle: %s", c.cycle);
 	else if (c.too_many)
 		problems_add(p, path,
 			"more than %d parents, their parents included; accepted: at most %d",

@@ -36,7 +36,7 @@ static const struct schema name_schema = {.name = "organization_name",
 
 /* A name under which something is stored. */
 struct used_name {
-	bool removed; /* by a person, so nothing that is left keeps the organization alive */
+	bool removed; /* explicitly, so its remaining objects do not keep the organization alive */
 	int64_t last_wall_ms; /* of its latest change; the clock may have been set back since */
 	UT_hash_handle hh;
 	char name[];
@@ -199,7 +199,7 @@ static void rename_seals(
 }
 
 /*
- * Gives what was stored under NAME until UNTIL_WALL_MS to a new former organization. This is true in memory at once. The caller
+ * Gives what was stored under NAME until UNTIL_WALL_MS to a new former organization. This takes effect in memory at once. The caller
  * submits B as STORE_EVENTUALLY, so every change of the namesake is committed after it.
  */
 static struct former_organization *retire(
@@ -250,7 +250,7 @@ static int64_t written_wall_ms(const struct object_type *type, const void *objec
 			     : id_wall_ms(object);
 }
 
-/* Removes what does not prevent the removal of NAME, if it is from before UNTIL_WALL_MS. What a namesake uses is refused, and stays. */
+/* Removes what does not prevent the removal of NAME, if it is from before UNTIL_WALL_MS. An object that a later organization of that name uses cannot be removed, and stays. */
 static void remove_leftovers(struct registry *r, const char *name, int64_t until_wall_ms)
 {
 	const struct receivers *rc = registry_receivers(r, name);
@@ -454,7 +454,7 @@ static void opened_cb(void *arg, enum store_error error UNUSED)
 }
 
 /* This version renames the history before a name is used again, so only an older one leaves a removal that other entries follow. */
-static void take_removal(struct registry *r, const json_t *row, struct store_batch *b)
+static void load_removal(struct registry *r, const json_t *row, struct store_batch *b)
 {
 	const char *name = value_text(row, "organization", NULL);
 	int64_t removed_wall_ms = value_int(row, "removed_wall_ms", 0);
@@ -479,7 +479,7 @@ static void names_cb(void *arg, enum store_error error, const json_t *list)
 
 	o->failed = !list;
 	json_array_foreach (list, i, row)
-		take_removal(r, row, b);
+		load_removal(r, row, b);
 	if (!store_batch_is_empty(b)) {
 		store_submit(r->store, b, STORE_EVENTUALLY, opened_cb, o);
 		return;

@@ -35,7 +35,7 @@ typedef void (*past_fn)(
 	void *arg, const char *name, bool ended, const struct former_organization *former);
 void past_each(struct registry *r, past_fn fn, void *arg);
 
-/* Whether NAME is something that past_remove() can remove or refuse. */
+/* Whether NAME is something that past_remove() applies to, even if it may reject the removal. */
 bool past_can_remove(struct registry *r, const char *name, bool purge);
 /*
  * Removes an organization, registered or not, with its leftovers (leftovers.h), also those that are set aside. With PURGE its history

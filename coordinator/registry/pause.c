@@ -222,7 +222,7 @@ static void apply_change(struct change *change)
 	drop_change(change);
 }
 
-/* Takes the content of C. OLD and NOW are for the audit log, see audit_pause(). */
+/* Takes ownership of the content of C. OLD and NOW are for the audit log, see audit_pause(). */
 static void submit(struct change *change, const struct pause_change *c, const struct pause *old,
 	const struct pause *now)
 {

@@ -50,7 +50,7 @@ struct trace {
 	const struct personal_path *field;
 	const char *text;
 	const char *item; /* the name of the person, channel or route that has it */
-	/* What surrounds the string in the stored text, and so tells it from an equal word elsewhere. */
+	/* What surrounds the string in the stored text, and so distinguishes it from an equal word elsewhere. */
 	const char *before, *after;
 };
 

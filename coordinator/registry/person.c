@@ -127,7 +127,7 @@ static void replace_between(const struct scrub *s, const char *before, const cha
 	free(to);
 }
 
-/* The text around a name tells a member from an equal word elsewhere in an entry, such as a role or an organization. */
+/* The text around a name distinguishes a member from an equal word elsewhere in an entry, such as a role or an organization. */
 static void scrub_member(
 	const struct scrub *s, const struct object_type *type, const struct personal *member)
 {

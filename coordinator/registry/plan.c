@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Registering monitors: one path for POST, PUT and apply. A plan says for each input what would
- * happen (create, update, unchanged) and is refused as a whole when one input is wrong; committing
+ * happen (create, update, unchanged) and is rejected as a whole if one input is invalid; committing
  * it is one transaction.
  */
 #include "coordinator/registry/former.h"
@@ -26,8 +26,8 @@
 const char *const plan_kind_names[] = {"create", "update", "unchanged", "remove", NULL};
 
 /*
- * A plan that is being made. Each input is taken three times, since a rule may be about monitors that stand
- * further behind. Everything begins anew when the registry has changed between two steps.
+ * A plan that is being built. It makes three passes over the inputs, since a rule may refer to
+ * later ones. It starts over if the registry has changed between two steps.
  */
 enum pass { PASS_READ, PASS_NOTE, PASS_PRUNE, PASS_CHECK, PASS_LEAVE, PASS_END };
 
@@ -39,7 +39,7 @@ struct planning {
 	struct plan_source source;
 	struct pruning pruning;
 	enum pass pass;
-	size_t at; /* the input whose turn it is in this pass */
+	size_t at; /* the index of the next input in this pass */
 	uint64_t generation;
 	struct plan *plan;
 	struct mark *marks;
@@ -144,7 +144,7 @@ static void check_item(
 
 /* ---- one input */
 
-/* A program that finds monitors by itself must not take over what people have registered. */
+/* A program that discovers monitors must not take over what people have registered. */
 static void check_owner(
 	struct planning *g, const struct registered *old, const char *base, struct problems *p)
 {
@@ -200,7 +200,7 @@ static bool same_electorate(const struct monitor *a, const struct monitor *b)
 	return true;
 }
 
-/* What was accepted once stays so, whoever left since. */
+/* A policy that was accepted once is not validated again, even if probes have left since. */
 static bool same_policy(const struct monitor *a, const struct monitor *b)
 {
 	return same_electorate(a, b) && a->quorum.down.kind == b->quorum.down.kind &&
@@ -247,8 +247,9 @@ static void plan_identify(struct plan_item *item, const struct registered *old)
 		m->revision++;
 }
 
-/* A name that is stored already stays as it is, whatever its form; any other gets the one form. */
-static void tidy_name(struct registry *r, struct monitor *m, const char *base, struct problems *p)
+/* A stored name stays as it is, whatever its form; any other is normalized. */
+static void normalize_name(
+	struct registry *r, struct monitor *m, const char *base, struct problems *p)
 {
 	char **name = &m->name;
 	char path[REGISTRY_PATH_BYTES], why[NAME_WHY_SIZE];
@@ -261,10 +262,12 @@ static void tidy_name(struct registry *r, struct monitor *m, const char *base, s
 	}
 	if (!**name)
 		problems_add(p, path, "is blank; accepted: visible text");
-	else if (strlen(*name) > NAME_MAX_BYTES) /* the form may be longer than what was written */
+	else if (strlen(*name) >
+		 NAME_MAX_BYTES) /* the normalized name may be longer than the input */
 		problems_add(p, path, "'%s' is %zu bytes long; accepted: at most %d", *name,
 			strlen(*name), NAME_MAX_BYTES);
-	else if (!registry_monitor_exactly(r, m->organization, *name) && name_hides(*name, why))
+	else if (!registry_monitor_exactly(r, m->organization, *name) &&
+		 name_has_invisible(*name, why))
 		problems_add(p, path, "'%s': %s", *name, why);
 }
 
@@ -289,7 +292,7 @@ static void plan_input(struct planning *g, const json_t *in, const char *base,
 
 	if (monitor_decode(in, SCHEMA_STRICT, base, &item->m, p) == -1)
 		return;
-	tidy_name(r, &item->m, base, p);
+	normalize_name(r, &item->m, base, p);
 	registry_path(path, base, "organization");
 	registry_check_organization(r, path, item->m.organization, p);
 	registry_check_regions(r, &item->m, base, p);
@@ -329,7 +332,7 @@ static void clear_planning(struct planning *g)
 	g->plan = NULL;
 }
 
-static void begin_anew(struct planning *g)
+static void restart_planning(struct planning *g)
 {
 	clear_planning(g);
 	g->plan = mem_alloc(sizeof(*g->plan));
@@ -345,7 +348,7 @@ struct planning *registry_plan_begin(
 	struct planning *g = mem_alloc(sizeof(*g));
 
 	*g = (struct planning){.r = r, .inputs = inputs, .id = id, .base_path = base_path};
-	begin_anew(g);
+	restart_planning(g);
 	return g;
 }
 
@@ -354,7 +357,7 @@ void registry_plan_from(struct planning *g, const struct plan_source *source)
 	g->source = *source;
 }
 
-/* Looks at one registered monitor. Returns false after the last one. */
+/* Examines one registered monitor. Returns false after the last one. */
 static bool prune_one(struct planning *g, struct problems *p)
 {
 	const struct registered *entry = registry_next_monitor(g->r, &g->pruning.after);
@@ -374,7 +377,7 @@ static bool prune_one(struct planning *g, struct problems *p)
 }
 
 /* Checks the references to one monitor that is pruned or moved. Returns false after the last one. */
-static bool leave_one(struct planning *g, struct problems *p)
+static bool check_next_removal(struct planning *g, struct problems *p)
 {
 	enum referent_fate fate = g->id ? FATE_MOVED : FATE_REMOVED;
 	const char *path = g->id ? "organization" : "prune";
@@ -387,14 +390,14 @@ static bool leave_one(struct planning *g, struct problems *p)
 			referrers_check_monitors(g->r, &old->m, fate, g->marks, path, p);
 		return true;
 	}
-	/* A transaction may still change the other objects, so transaction_check() looks at them. */
+	/* A transaction may still change the other objects, so transaction_check() checks them. */
 	if (!g->r->entered)
 		referrers_check_objects(g->r, g->pruning.item, g->pruning.n, fate, path, p);
 	g->pass = PASS_END;
 	return false;
 }
 
-static void take_item(struct planning *g, struct problems *p)
+static void process_item(struct planning *g, struct problems *p)
 {
 	struct plan_item *item = &g->plan->item[g->at];
 	char base[REGISTRY_PATH_BYTES];
@@ -415,23 +418,23 @@ bool registry_plan_step(struct planning *g, struct problems *p)
 {
 	if (g->generation != g->r->generation) {
 		*p = (struct problems){0};
-		begin_anew(g);
+		restart_planning(g);
 	}
 	if (g->pass == PASS_LEAVE)
-		return leave_one(g, p);
+		return check_next_removal(g, p);
 	if (g->pass == PASS_PRUNE) {
 		if (!g->source.prune || !prune_one(g, p))
 			g->pass++;
 		return true;
 	}
 	if (g->at < json_array_size(g->inputs)) {
-		take_item(g, p);
+		process_item(g, p);
 		g->at++;
 		return true;
 	}
 	g->at = 0;
 	g->pass++;
-	if (g->pass == PASS_NOTE && p->total) /* the rules need whole monitors */
+	if (g->pass == PASS_NOTE && p->total) /* the later passes need valid monitors */
 		g->pass = PASS_END;
 	return g->pass != PASS_END;
 }

@@ -27,7 +27,7 @@ static void apply_item(struct registry *r, struct plan_item *item)
 	registry_tell(r, CHANGED_MONITOR, entry);
 }
 
-/* One item; what it takes from the plan is empty there. */
+/* Applies one item, and clears it in the plan. */
 static void apply_plan(struct change *change)
 {
 	struct plan *plan = change->object;
@@ -105,7 +105,7 @@ static bool change_collides(const struct change *change, struct mark *marks)
 	return false;
 }
 
-/* What is being removed was still there when a plan was made. */
+/* Whether CHANGE removes an object of KIND, which still existed when a plan was validated. */
 static bool removes_any(const struct change *change, enum store_kind kind)
 {
 	const struct entry *e =
@@ -147,7 +147,7 @@ bool change_gathers(const struct registry *r, const struct id *id)
 	return false;
 }
 
-/* ---- on the way to the disk */
+/* ---- writing to the store */
 
 static void put_item(struct change *change, struct plan_item *item)
 {

@@ -33,7 +33,7 @@ const struct plan_item *plan_marked(
 	return mark ? mark->item : NULL;
 }
 
-/* Returns who has the mark already; marks it otherwise. */
+/* Returns the item that has the mark already, or else marks ITEM and returns NULL. */
 const struct plan_item *plan_mark_text(struct mark **marks, char kind, const char *organization,
 	const char *text, const struct plan_item *item)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Probes: registered, given a new token, drained, removed; and joining, by which a probe trades the
- * secret of its join string, once, for a token of its own making. Secrets are kept as hashes.
+ * Registers, renews, drains and removes probes, and lets them join: a probe exchanges the secret
+ * of its join string, once, for a token that it has generated. Secrets are stored as hashes.
  */
 #include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/internal.h"
@@ -72,7 +72,8 @@ struct probe *registry_probe_by_id(struct registry *r, const struct id *id)
 
 void registry_store_probe(struct registry *r, const struct probe *probe)
 {
-	if (change_reserves(r, STORE_PROBE, probe->name)) /* what is on its way must stand last */
+	if (change_reserves(
+		    r, STORE_PROBE, probe->name)) /* the change in flight must be the last write */
 		return;
 	struct store_batch *b = store_batch_new(r->store);
 
@@ -92,21 +93,21 @@ static bool copy_place(struct probe *probe, const char *host, const char *source
 	return is_other_host || is_other_address;
 }
 
-/* What the probe itself brought about meanwhile is newer than in the copy that was changed. */
-static bool keep_news(struct probe *take, struct probe *old)
+/* Carries into TAKE what the probe has reported since that copy was made. Returns whether there was anything. */
+static bool merge_reported_state(struct probe *take, struct probe *old)
 {
 	struct capabilities announced = take->announced;
-	bool news = take->joined_wall_ms == UNSET && old->joined_wall_ms != UNSET;
+	bool has_changed = take->joined_wall_ms == UNSET && old->joined_wall_ms != UNSET;
 
-	if (news)
+	if (has_changed)
 		take->joined_wall_ms = old->joined_wall_ms;
 	if (!text_same(take->known_pin, old->known_pin)) {
 		mem_set(&take->known_pin, old->known_pin);
-		news = true;
+		has_changed = true;
 	}
-	news |= copy_place(take, old->host, old->source_address);
+	has_changed |= copy_place(take, old->host, old->source_address);
 	if (old->announced_wall_ms <= take->announced_wall_ms)
-		return news;
+		return has_changed;
 	take->announced = old->announced;
 	take->announced_wall_ms = old->announced_wall_ms;
 	old->announced = announced;
@@ -116,11 +117,11 @@ static bool keep_news(struct probe *take, struct probe *old)
 static void apply_probe(struct change *change)
 {
 	struct probe *take = change->object, *old = registry_probe(change->registry, take->name);
-	bool news = old && keep_news(take, old);
+	bool has_changed = old && merge_reported_state(take, old);
 	struct probe *probe = registry_insert_probe(change->registry, take);
 
 	free(change->object);
-	if (news)
+	if (has_changed)
 		registry_store_probe(change->registry, probe);
 	registry_tell(change->registry, CHANGED_PROBE, probe);
 }
@@ -144,7 +145,7 @@ static void submit_probe(struct registry *r, struct probe *take, registry_done_f
 	change_submit(change, b);
 }
 
-/* As it is stored: everything. */
+/* A deep copy with all stored fields. */
 static struct probe *copy_probe(const struct probe *probe)
 {
 	json_t *doc = schema_encode(&probe_schema, SCHEMA_WIRE, probe);
@@ -253,7 +254,7 @@ int registry_admit_enrolled(struct registry *r, const struct enrolment_key *key,
 	return 0;
 }
 
-/* The probe NAME as a copy that may be changed; NULL and a problem: it cannot be. */
+/* A copy of the probe NAME to modify; NULL after adding a problem. */
 static struct probe *copy_to_change(struct registry *r, const char *name, struct problems *p)
 {
 	const struct probe *probe = registry_probe(r, name);
@@ -307,7 +308,7 @@ enum join_outcome registry_join_probe(
 {
 	struct probe *probe = registry_probe(r, request->probe), *changed;
 
-	/* A name that nobody has takes the same work as a wrong secret. */
+	/* An unknown name takes as long as a wrong secret. */
 	if (!registry_secret_fits(probe ? probe->join_hash : NULL, request->secret) || !probe)
 		return JOIN_REFUSED;
 	if (change_reserves(r, STORE_PROBE, probe->name))

@@ -154,7 +154,7 @@ static void results_cb(void *arg, enum store_error error)
 	store_submit(r->store, b, STORE_OR_FAIL, next_monitors, r);
 }
 
-static void take_monitor(struct registry *r, const json_t *row)
+static void add_purged_monitor(struct registry *r, const json_t *row)
 {
 	struct purge *purge = &r->past->purge;
 	struct former_monitor m = {0};
@@ -177,7 +177,7 @@ static void monitors_cb(void *arg, enum store_error error UNUSED, const json_t *
 		return;
 	purge->n_monitors = 0;
 	json_array_foreach (list, i, row)
-		take_monitor(r, row);
+		add_purged_monitor(r, row);
 	if (json_array_size(list) == 0) {
 		delete_records(r);
 	} else if (purge->n_monitors == 0) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * What each organization uses, and how much it may. The quotas hold for every organization but `default`, the operator's own.
- * A change that uses less than before is accepted also above a quota, so that an organization can find its way back.
+ * A change that uses less than before is accepted also above a quota, so that an organization can get below it again.
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"

@@ -7,7 +7,7 @@
 
 #include <stdint.h>
 
-/* What each organization may use, but for `default`; UNSET: as much as it wants. */
+/* What each organization except `default` may use; UNSET: unlimited. */
 struct quotas {
 	int64_t monitors, checks, checks_of_host; /* checks: in a minute, by all probes together */
 	int64_t maintenances, mutes, secrets, keys, exclusions, objectives,
@@ -20,7 +20,7 @@ extern const struct quotas quotas_none;
 extern const struct schema quotas_schema;
 
 struct registry;
-/* The quotas of ORGANIZATION: its own, and for the others those of all organizations. */
+/* The quotas of ORGANIZATION: those that it sets, and the global ones for the rest. */
 struct quotas quotas_of(const struct registry *r, const char *organization);
 
 struct monitor;

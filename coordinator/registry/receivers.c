@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The receivers of an organization: their tables, the way to the disk and back, and their secrets. */
+/* The receivers of an organization: their schemas, loading and storing, and their secrets. */
 #include "coordinator/registry/internal.h"
 #include "coordinator/calendar/period.h"
 #include "coordinator/registry/secret_urls.h"
@@ -322,21 +322,23 @@ void channel_each_secret(const json_t *channel,
 	}
 }
 
-/* A secret with another value than it has. */
-struct instead {
-	const char *name, *value; /* NULL: all have their own */
+/* Overrides the value of one secret. */
+struct secret_override {
+	const char *name, *value; /* NULL: no override */
 };
 
 /* VALUE, or the secret that it names; a new reference. A secret that is gone leaves null, which no field accepts for a
  * value that it needs. */
-static json_t *filled(struct registry *r, json_t *value, const struct instead *instead)
+static json_t *filled(
+	struct registry *r, json_t *value, const struct secret_override *secret_override)
 {
 	const char *name = secret_in(value);
 	const struct secret *secret = name ? registry_secret(r, name) : NULL;
 	if (!name)
 		return json_incref(value);
-	if (instead->name && strcmp(secret_name_short(name), secret_name_short(instead->name)) == 0)
-		return json_string(instead->value);
+	if (secret_override->name &&
+		strcmp(secret_name_short(name), secret_name_short(secret_override->name)) == 0)
+		return json_string(secret_override->value);
 	return secret ? json_string(secret->value) : json_null();
 }
 
@@ -348,15 +350,15 @@ json_t *registry_fill_channel(struct registry *r, const json_t *channel)
 json_t *registry_fill_channel_with(
 	struct registry *r, const json_t *channel, const char *name, const char *value_instead)
 {
-	const struct instead instead = {name, value_instead};
+	const struct secret_override secret_override = {name, value_instead};
 	json_t *out = json_object(), *value, *one;
 	const char *member;
 	size_t i;
 	json_object_foreach ((json_t *)(uintptr_t)channel, member, value) {
 		json_t *list = json_is_array(value) ? json_array() : NULL;
 		json_array_foreach (value, i, one)
-			json_array_append_new(list, filled(r, one, &instead));
-		json_object_set_new(out, member, list ? list : filled(r, value, &instead));
+			json_array_append_new(list, filled(r, one, &secret_override));
+		json_object_set_new(out, member, list ? list : filled(r, value, &secret_override));
 	}
 	return out;
 }
@@ -372,7 +374,7 @@ static void compare_secret(void *arg, const char *member UNUSED, const char *nam
 	search->found |= strcmp(secret_name_short(name), search->name) == 0;
 }
 
-static void refuse_secret_in(
+static void report_secret_users(
 	const struct receivers *rc, bool senders, const char *name, struct problems *p)
 {
 	const json_t *item;
@@ -391,8 +393,8 @@ static void refuse_secret_in(
 void registry_refuse_channel_secret(struct registry *r, const char *name, struct problems *p)
 {
 	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc) {
-		refuse_secret_in(rc, false, name, p);
-		refuse_secret_in(rc, true, name, p);
+		report_secret_users(rc, false, name, p);
+		report_secret_users(rc, true, name, p);
 	}
 }
 

@@ -15,7 +15,7 @@
 #define RECEIVERS_MAX      100 /* channels, groups, or routes of one organization */
 #define ROUTE_AFTER_MAX_MS (INT64_C(7) * 86400000)
 
-/* Somebody takes over from whoever would be on call. */
+/* An override: somebody replaces the member who would be on call. */
 struct rota_exception {
 	char *who; /* a channel or a group */
 	int64_t from_wall_ms, to_wall_ms;
@@ -64,9 +64,9 @@ struct alert_route {
 	/* Alerts of these times only, as in a maintenance; `every` is empty: always. */
 	struct strings every;
 	char *at, *zone;       /* zone NULL: that of the organization */
-	int64_t for_ms;        /* by the clock on the wall */
+	int64_t for_ms;        /* by the local clock */
 	struct strings to;     /* names of channels, groups and rotas */
-	int64_t after_ms;      /* they are told if the alert is still open after this time */
+	int64_t after_ms;      /* they are notified if the alert is still open after this time */
 	struct list then;      /* of struct route_step */
 	int64_t wake_after_ms; /* UNSET: that of the installation */
 	bool silent;           /* see silent_routes.h */
@@ -124,7 +124,7 @@ const char *receivers_title(const struct receivers *rc, const char *name);
 /* The time zone of a route or a rota of RECEIVERS whose own is ZONE (NULL: it names none). */
 const char *receivers_zone(const struct receivers *receivers, const char *zone);
 
-/* Calls FN with each {"secret": NAME} in CHANNEL. MEMBER is the key that it stands at. */
+/* Calls FN with each {"secret": NAME} in CHANNEL. MEMBER is its key. */
 void channel_each_secret(const json_t *channel,
 	void (*fn)(void *arg, const char *member, const char *name), void *arg);
 /* CHANNEL with the values of its secrets in their places; a new reference. */
@@ -138,7 +138,7 @@ json_t *registry_fill_channel_with(
 /* A time in which WHO, a member of a rota, is on call. */
 struct rota_shift {
 	const char *who;
-	int64_t from_wall_ms, to_wall_ms; /* the latter is not within */
+	int64_t from_wall_ms, to_wall_ms; /* the end is exclusive */
 };
 /* Who is on call at WALL_MS. (rota.c, pure) */
 struct rota_shift rota_at(const struct rota *rota, const char *zone, int64_t wall_ms);

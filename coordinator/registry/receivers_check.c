@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What has to hold between the channels, groups and routes of an organization. */
+/* Validates the references among the channels, groups and routes of an organization. */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/silent_routes.h"
 #include "coordinator/registry/zones.h"
@@ -82,7 +82,7 @@ bool receivers_have_recipient(const struct receivers *rc, const char *name)
 	return receivers_have(rc, name) || rota_find(rc, name) || rota_way_find(rc, name).rota;
 }
 
-static void refuse_name(struct problems *p, const char *list, size_t i, const char *name)
+static void reject_duplicate_name(struct problems *p, const char *list, size_t i, const char *name)
 {
 	char path[64];
 	snprintf(path, sizeof(path), "%s[%zu].name", list, i);
@@ -94,22 +94,22 @@ static void check_names(const struct receivers *rc, struct problems *p)
 	for (size_t i = 0; i < json_array_size(rc->channels); i++)
 		if (item_with(rc->channels, "name", channel_name(rc, i)) !=
 			json_array_get(rc->channels, i))
-			refuse_name(p, "channels", i, channel_name(rc, i));
+			reject_duplicate_name(p, "channels", i, channel_name(rc, i));
 	for (size_t i = 0; i < rc->groups.n; i++) {
 		const char *name = group_at(rc, i)->name;
 		if (find_group(rc, name) < i || item_with(rc->channels, "name", name))
-			refuse_name(p, "groups", i, name);
+			reject_duplicate_name(p, "groups", i, name);
 	}
 	for (size_t i = 0; i < rc->rotas.n; i++) {
 		const char *name = rota_number(rc, i)->name;
 		if (has_rota(rc, i, name) || find_group(rc, name) < rc->groups.n ||
 			item_with(rc->channels, "name", name))
-			refuse_name(p, "rotas", i, name);
+			reject_duplicate_name(p, "rotas", i, name);
 	}
 	for (size_t i = 0; i < rc->routes.n; i++)
 		for (size_t k = 0; k < i; k++)
 			if (strcmp(route_at(rc, i)->name, route_at(rc, k)->name) == 0)
-				refuse_name(p, "routes", i, route_at(rc, i)->name);
+				reject_duplicate_name(p, "routes", i, route_at(rc, i)->name);
 }
 
 /* The person, channel or group, or (ROTAS) rota, whose name is most similar to NAME; NULL: none is. */
@@ -165,7 +165,7 @@ static void check_senders(const struct receivers *rc, struct problems *p)
 				"email, twilio");
 		for (size_t k = 0; k < i; k++)
 			if (strcmp(member_text(json_array_get(rc->senders, k), "name"), name) == 0)
-				refuse_name(p, "senders", i, name);
+				reject_duplicate_name(p, "senders", i, name);
 	}
 }
 
@@ -175,7 +175,7 @@ static void check_person_name(
 {
 	if (people_have_name(rc, i, name) || has_rota(rc, rc->rotas.n, name) ||
 		find_group(rc, name) < rc->groups.n || item_with(rc->channels, "name", name))
-		refuse_name(p, "people", i, name);
+		reject_duplicate_name(p, "people", i, name);
 }
 
 static void check_address(const struct receivers *rc, size_t i, const struct way *way,
@@ -275,7 +275,7 @@ static void check_groups(const struct receivers *rc, struct problems *p)
 /* ---- rotas */
 
 /* An override is in no file or form, so the problem is reported at its rota, with the command that ends it. */
-static void refuse_leaving(const struct receivers *rc, const struct rota *rota,
+static void reject_removal_with_override(const struct receivers *rc, const struct rota *rota,
 	const struct rota_exception *e, const char *path, struct problems *p)
 {
 	char until[TIME_TEXT_SIZE];
@@ -295,7 +295,7 @@ static void check_exceptions(const struct receivers *rc, const struct receivers 
 		snprintf(path, sizeof(path), "%s.exceptions[%zu].who", base, i);
 		if (!id_is_zero(&e[i].id) && old && receivers_have(old, name) &&
 			!receivers_have(rc, name))
-			refuse_leaving(rc, rota, &e[i], base, p);
+			reject_removal_with_override(rc, rota, &e[i], base, p);
 		else
 			check_names_known(rc, &who, false, path, p);
 		snprintf(path, sizeof(path), "%s.exceptions[%zu].to", base, i);
@@ -421,7 +421,7 @@ static void check_routes(struct registry *r, const struct receivers *rc,
 
 /* ---- secrets */
 
-struct looking {
+struct secret_check {
 	struct registry *registry;
 	const char *organization;
 	const char *list;
@@ -431,7 +431,7 @@ struct looking {
 
 static void check_secret(void *arg, const char *member, const char *name)
 {
-	const struct looking *l = arg;
+	const struct secret_check *l = arg;
 	char path[REGISTRY_PATH_BYTES];
 	snprintf(path, sizeof(path), "%s[%zu].%.64s", l->list, l->channel, member);
 	if (secret_is_of(name, l->organization))
@@ -445,7 +445,7 @@ static void check_secret(void *arg, const char *member, const char *name)
 void receivers_check(struct registry *r, const struct receivers *rc, const struct receivers *old,
 	struct problems *p)
 {
-	struct looking l = {.registry = r, .organization = rc->organization, .problems = p};
+	struct secret_check l = {.registry = r, .organization = rc->organization, .problems = p};
 	const json_t *channel;
 	check_names(rc, p);
 	check_senders(rc, p);

@@ -69,7 +69,7 @@ struct check {
 	const struct receivers *old, *now; /* for channels */
 };
 
-static void refuse(const struct check *c, const char *noun, const char *name)
+static void report_in_use(const struct check *c, const char *noun, const char *name)
 {
 	const char *user = object_name(c->row->from, c->object);
 	char id[ID_TEXT_SIZE];
@@ -121,7 +121,7 @@ static void check_parent(void *arg, const char *text)
 		return;
 	after = c->marks ? registry_parent_after(c->check.registry, c->marks, child, text) : NULL;
 	if (c->fate != FATE_RENAMED && !after)
-		refuse(&c->check, monitor_type.noun, c->parent->name);
+		report_in_use(&c->check, monitor_type.noun, c->parent->name);
 	else if (c->fate == FATE_RENAMED && (!after || !id_equal(&after->id, &c->parent->id)))
 		problems_add(c->check.problems, c->check.path,
 			"'%.64s' names this monitor as a parent, by its old name '%.64s'; change both in "
@@ -207,7 +207,7 @@ static void check_monitor(void *arg, const char *id)
 	const char *name = member_text(c->leaving, id);
 
 	if (name)
-		refuse(c, monitor_type.noun, name);
+		report_in_use(c, monitor_type.noun, name);
 }
 
 void referrers_check_objects(struct registry *r, const struct plan_item *items, size_t n,
@@ -259,7 +259,7 @@ static void check_channel(void *arg, const char *name)
 
 	if (referrers_find_email(c->old, name) && !referrers_find_email(c->now, name) &&
 		(!sender || strcmp(page->organization, c->old->organization) == 0))
-		refuse(c, "channel", name);
+		report_in_use(c, "channel", name);
 }
 
 void referrers_check_channels(struct registry *r, const struct receivers *old,

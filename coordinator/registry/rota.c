@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Rotas: whose turn it is at a given time. Turns follow from the day of the first one, in both
- * directions, so that at every time somebody is on call. A hand-over comes at a time of the clock on the wall, so a turn is an hour
+ * directions, so that at every time somebody is on call. A hand-over comes at a local time of day, so a turn is an hour
  * longer or shorter when clocks change. Only a turn during which the members were changed is stored (rota_change.c).
  */
 #include "coordinator/registry/internal.h"
@@ -14,7 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Turns of the same person, one after the other, are one turn; but a rota with one person has no end. */
+/* Consecutive turns of one person are joined, up to this many, since a rota with one person has no end. */
 #define JOINED_MAX 60
 
 /* ---- the tables */

@@ -5,7 +5,7 @@
 
 #include "proto/schema/schema.h"
 
-/* No code: it selects the alerts whose target refuses all seats, whatever their code is. */
+/* Not a reason code: it selects the alerts whose target refuses all seats, whatever their code is. */
 #define ROUTE_REASON_BLOCKED "blocked"
 
 /* Adds a problem at PATH, with the nearest code, unless an alert can have the reason TEXT. With CLASSES, TEXT may be "CLASS.*". */

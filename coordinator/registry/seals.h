@@ -16,7 +16,7 @@ struct sealed_month {
 	char *time_zone;
 	int64_t from_wall_ms, to_wall_ms;
 	struct strings exclusions; /* ids as text */
-	bool since_creation; /* false in seals of version 0.2: the time before a monitor existed is not watched */
+	bool since_creation; /* false in seals of version 0.2, where the time before a monitor existed counts as not monitored */
 	bool has_objectives; /* false in seals of versions before 0.4: the present objectives apply */
 	struct list objectives; /* of struct objective, with name, criteria and target */
 	char *by;

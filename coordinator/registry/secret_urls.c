@@ -95,7 +95,7 @@ size_t secret_urls_count(const struct secret_urls *links, const char *owner)
 	return found ? found->n : 0;
 }
 
-/* ---- coming and going */
+/* ---- adding and removing */
 
 static void forget(struct secret_urls *links, struct link *link)
 {
@@ -283,7 +283,7 @@ json_t *secret_urls_all(const struct secret_urls *links, const char *what)
 	return all;
 }
 
-/* ---- the end of links */
+/* ---- expiry */
 
 static void sweep(void *arg)
 {

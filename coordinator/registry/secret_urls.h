@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Addresses that nobody can guess. Whoever has one may do what it is for, without an API key, and nothing else: acknowledge one
- * alert, for example. The program and its store keep only the hash of the secret in the address.
+ * Unguessable URLs (links). Anyone with one may do the one thing that it is for, such as
+ * acknowledging an alert, without an API key. The coordinator and its store keep only the hash
+ * of the secret in the URL.
  */
 #ifndef QUORATE_SECRET_URLS_H
 #define QUORATE_SECRET_URLS_H
@@ -15,7 +16,7 @@ struct secret_urls;
 /* Reads the links from STORE, which is borrowed. NULL after logging why. */
 MUST_CHECK struct secret_urls *secret_urls_open(struct loop *loop, struct store *store);
 void secret_urls_close(struct secret_urls *links);
-/* Those that registry_set_links() has got; NULL: none. */
+/* The links that were passed to registry_set_links(); NULL: none. */
 struct registry;
 struct secret_urls *registry_links(const struct registry *r);
 
@@ -24,7 +25,7 @@ struct secret_urls *registry_links(const struct registry *r);
 /* What a link is for. Texts are borrowed. */
 struct secret_url_use {
 	const char *what;      /* a kind of links, for example "ack" */
-	const json_t *details; /* an object; what it has is a matter of the kind */
+	const json_t *details; /* an object whose content depends on the kind */
 	int64_t until_wall_ms; /* UNSET: the link has no end */
 	/* Whose quota it counts against: an organization, or the id of a key. NULL: the operator's. */
 	const char *owner;
@@ -32,7 +33,7 @@ struct secret_url_use {
 /* Makes a link, which works at once and is stored with B. SECRET is what the address ends with. False: its owner has too many. */
 MUST_CHECK bool secret_urls_add(struct secret_urls *links, struct store_batch *b,
 	const struct secret_url_use *use, char secret[LINK_SECRET_SIZE]);
-/* Notes a SECRET that somebody else has made, of any length. The caller limits their number, see secret_urls_count(). */
+/* Adds a link with a SECRET that the caller has generated, of any length. The caller limits their number, see secret_urls_count(). */
 void secret_urls_note(struct secret_urls *links, struct store_batch *b,
 	const struct secret_url_use *use, const char *secret);
 /* The same with a given ID. It replaces the link that has this id and this secret. */

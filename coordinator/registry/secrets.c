@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * Secrets, which monitors refer to as {secret: NAME}. A value comes in once, is sealed in the
- * store, and goes out only to the probes that check such a monitor, at the moment when their
- * orders are written. Monitors themselves hold names. There is no way to read a value back.
- *
- * A name belongs to an organization: "acme/shop-token" is acme's, and a name without a slash is
- * that of the organization "default". A monitor may use secrets of its own organization only;
- * otherwise somebody could have another customer's secret sent to a server of his own.
+ * Secrets, which monitors refer to as {secret: NAME}. A value is received once, is encrypted in
+ * the store, and is sent only to the probes that check such a monitor, when their orders are
+ * written. Monitors themselves hold names. There is no way to read a value back. A name belongs
+ * to an organization: "acme/shop-token" is acme's, and a name without a slash is that of the
+ * organization "default". A monitor may use secrets of its own organization only; otherwise a
+ * customer could have another customer's secret sent to their own server.
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
@@ -57,7 +56,7 @@ const struct secret *registry_secret(struct registry *r, const char *name)
 
 struct filling {
 	struct registry *registry;
-	const struct secret *instead; /* of the registered one with its name; NULL: none */
+	const struct secret *instead; /* replaces the registered secret with its name; NULL: none */
 };
 
 static void fill(void *arg, const struct credential_place *at)
@@ -185,7 +184,7 @@ void registry_check_secrets(
 			misfits.item[i].message);
 }
 
-static void refuse_monitor(
+static void report_monitor_using_secret(
 	const struct monitor *m, bool in_flight, const char *name, struct problems *p)
 {
 	if (!monitor_uses_secret(m, name))
@@ -206,14 +205,14 @@ static void refuse_removal(struct registry *r, const void *secret, struct proble
 	for (const struct reference *at = references_first(r, REFERENT_SECRET, name); at;
 		at = at->next)
 		if (!staged_supersedes(r, &at->entry->m))
-			refuse_monitor(&at->entry->m, false, name, p);
+			report_monitor_using_secret(&at->entry->m, false, name, p);
 	registry_refuse_channel_secret(r, name, p);
-	staged_each_monitor(r, refuse_monitor, name, p);
+	staged_each_monitor(r, report_monitor_using_secret, name, p);
 }
 
-/* ---- coming and going */
+/* ---- creation and removal */
 
-/* One sentence is enough: the value is wrong for all monitors that use it in the same way. */
+/* One error is enough: the value is wrong for all monitors that use it in the same way. */
 static void check_users(struct registry *r, const struct secret *secret, struct problems *p)
 {
 	struct filling filling = {.registry = r, .instead = secret};

@@ -14,7 +14,7 @@
 
 const char *const session_kind_names[] = {"short", "long", "wall", NULL};
 
-/* ---- devices. Browsers name their ancestors, too, so the first row that matches counts. */
+/* ---- devices. A user agent also names the browsers that it derives from, so the first row that matches counts. */
 
 struct product {
 	const char *token, *name;
@@ -55,7 +55,7 @@ struct browser_session sessions_make(
 
 /* ---- finding */
 
-/* Takes DETAILS, which may be NULL. */
+/* Takes ownership of DETAILS, which may be NULL. */
 static bool decode(json_t *details, struct browser_session *out)
 {
 	int64_t kind = value_int(details, "kind", -1);

@@ -132,7 +132,7 @@ static void append(struct status_notice *notice, const struct status_text *given
 	*text_at(notice, notice->texts.n++) = text;
 }
 
-/* Sets the end of NOTICE to the first of the updates that have resolved it for good. */
+/* Sets the stage of update I, and the end of NOTICE to the first update from which on it stays resolved. */
 static void restage(struct status_notice *notice, size_t i, enum status_stage stage)
 {
 	size_t last = notice->texts.n - 1;
@@ -169,7 +169,7 @@ static void revise(struct status_notice *notice, size_t i, const struct status_t
 	}
 }
 
-static void refuse_component(
+static void reject_unknown_component(
 	const struct status_page *page, const char *name, const char *path, struct problems *p)
 {
 	const struct status_component *component = page->components.item;
@@ -193,7 +193,7 @@ static void set_components(const struct status_page *page, struct status_notice 
 		bool former = strings_have(&notice->components, name) ||
 			      (history && *name && strlen(name) <= COMPONENT_MAX_BYTES);
 		if (!find_component(page, name) && !former)
-			refuse_component(page, name, path, p);
+			reject_unknown_component(page, name, path, p);
 		else if (!strings_have(&set, name))
 			strings_add(&set, mem_strdup(name));
 	}
@@ -228,7 +228,7 @@ static void check_notice(const struct status_page *page, const struct status_not
 }
 
 /* No notice is ever dropped to make room, since that would break its URL. */
-static void check_room(const struct status_page *page, const char *path, struct problems *p)
+static void check_page_limits(const struct status_page *page, const char *path, struct problems *p)
 {
 	size_t texts = 0, bytes = 0;
 
@@ -297,7 +297,7 @@ void status_notice_post(
 			set_components(page, notice, &note.components, false, "", p);
 		check_notice(page, notice, was_open, "", p);
 		if (!was_open)
-			check_room(page, "", p);
+			check_page_limits(page, "", p);
 	}
 	schema_clear(&status_note_schema, &note);
 }
@@ -331,7 +331,7 @@ void status_notice_edit(struct status_page *page, struct status_notice *notice, 
 		edit_update(notice, &note, now_wall_ms, p);
 		check_notice(page, notice, was_open, "", p);
 		if (!was_open && (is_open(notice) || count_bytes(notice) > bytes))
-			check_room(page, "", p);
+			check_page_limits(page, "", p);
 	}
 	schema_clear(&status_edit_schema, &note);
 }
@@ -480,7 +480,7 @@ void status_notices_merge(struct status_page *page, int64_t now_wall_ms, struct 
 		sort_in(page, notice);
 	}
 	if (grown)
-		check_room(page, path, p);
+		check_page_limits(page, path, p);
 	for (size_t i = 0; i < page->incidents.n; i++)
 		schema_clear(&status_incident_schema, &given[i]);
 	free(given);

@@ -294,7 +294,7 @@ static void check(const struct draft *d, struct problems *p)
 					     : d->scope ? d->scope
 							: ORGANIZATION_DEFAULT);
 	if (!registry_sees(d->scope, page->organization))
-		return; /* refused for every kind */
+		return; /* the transaction rejects this for every kind of object */
 	registry_check_organization(d->registry, "organization", page->organization, p);
 	check_host_is_free(d, p);
 	check_components(d, p);

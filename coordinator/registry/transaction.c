@@ -105,14 +105,14 @@ static const char *label(const struct object_type *type, const void *object)
 	return object_title(type, object) ? object_title(type, object) : type->noun;
 }
 
-static void refuse_busy(const struct object_type *type, const void *object, struct problems *p)
+static void reject_busy(const struct object_type *type, const void *object, struct problems *p)
 {
 	problems_add(p, "name", "'%s' is being changed right now; try again", label(type, object));
 }
 
 /* Two changes of one object must not be staged together or be in flight together: the second would not know of the first. */
-static void check_alone(struct transaction *t, const struct object_type *type, const void *object,
-	struct problems *p)
+static void check_no_concurrent_change(struct transaction *t, const struct object_type *type,
+	const void *object, struct problems *p)
 {
 	char *key = entry_key(type, object);
 
@@ -120,11 +120,11 @@ static void check_alone(struct transaction *t, const struct object_type *type, c
 		problems_add(p, "name", "%s '%s' occurs twice in this request", type->noun,
 			label(type, object));
 	else if (change_reserves(t->registry, type->kind, key))
-		refuse_busy(type, object, p);
+		reject_busy(type, object, p);
 	free(key);
 }
 
-/* Takes OBJECT. */
+/* Takes ownership of OBJECT. */
 static const struct staged *stage(struct transaction *t, const struct object_type *type,
 	enum plan_kind kind, const void *old, void *object)
 {
@@ -205,7 +205,7 @@ static void validate(
 		return;
 	}
 	stamp(t, type, d);
-	check_alone(t, type, d->object, p);
+	check_no_concurrent_change(t, type, d->object, p);
 	if (type->check)
 		type->check(d, p);
 	if (p->total)
@@ -270,7 +270,7 @@ const struct staged *transaction_remove(struct transaction *t, const struct obje
 		problems_add(p, "name", "there is no %s '%s'", type->noun, id_format(id, text));
 		return NULL;
 	}
-	check_alone(t, type, e->object, p);
+	check_no_concurrent_change(t, type, e->object, p);
 	if (p->total > before)
 		return NULL;
 	return stage(t, type, PLAN_REMOVE, e->object, object_copy(type, e->object));
@@ -302,7 +302,7 @@ static void check_quota(struct transaction *t, const struct object_type *type, c
 		quota_check_objects(r, type, owner[0] ? owner : NULL, now, more, p);
 }
 
-/* A file does not name what is pruned, so the problem has to. */
+/* A file does not name the objects that are pruned, so the error message has to. */
 static void check_removal(
 	struct transaction *t, const struct object_type *type, const void *old, struct problems *p)
 {
@@ -345,7 +345,7 @@ static bool ends_organization(const struct staged *s)
 	return s->type == &organization_type && s->kind == PLAN_REMOVE;
 }
 
-/* The next start would take an entry after the removal of an organization for that of a namesake. */
+/* These entries come last, because the next start would attribute a later entry to a new organization of the same name. */
 void transaction_audit_last(const struct transaction *t, struct store_batch *b)
 {
 	for (const struct staged *s = NULL; (s = transaction_next(t, s));)
@@ -515,7 +515,7 @@ int registry_replace(struct registry *r, const struct object_type *type, void *t
 
 	if (type->derive)
 		type->derive(take);
-	check_alone(t, type, take, p);
+	check_no_concurrent_change(t, type, take, p);
 	stage(t, type, old ? PLAN_UPDATE : PLAN_CREATE, old, take);
 	return finish(t, p, done, arg);
 }

@@ -78,7 +78,7 @@ void zones_warn_of_maintenance(
 				"is not set, so the time of day is in UTC and not in the local time zone; give a zone such as Asia/Tokyo, or UTC")));
 }
 
-static void note(
+static void add_if_unknown(
 	json_t *list, const char *noun, const char *name, const char *zone, const char *effect)
 {
 	if (zone && *zone && json_array_size(list) < LISTED_MAX && !recurrence_zone_known(zone))
@@ -87,24 +87,25 @@ static void note(
 				      name ? name : "", zone, effect));
 }
 
-static void note_heartbeat(json_t *list, const struct monitor *m)
+static void list_heartbeat_zone(json_t *list, const struct monitor *m)
 {
 	struct calendar_event event;
 	const char *why;
 
 	bool own = calendar_event_parse(m->target, &event, &why) == 0 && event.zone[0];
-	note(list, "monitor", m->name, own ? event.zone : m->expect->time_zone, AS_UTC);
+	add_if_unknown(list, "monitor", m->name, own ? event.zone : m->expect->time_zone, AS_UTC);
 }
 
-static void note_receivers(json_t *list, const struct receivers *rc)
+static void list_receivers_zones(json_t *list, const struct receivers *rc)
 {
 	const struct alert_route *routes = rc->routes.item;
 	const struct rota *rotas = rc->rotas.item;
 
 	for (size_t i = 0; i < rc->routes.n; i++)
-		note(list, "route", routes[i].name, routes[i].zone, "its hours never begin");
+		add_if_unknown(
+			list, "route", routes[i].name, routes[i].zone, "its hours never begin");
 	for (size_t i = 0; i < rc->rotas.n; i++)
-		note(list, "rota", rotas[i].name, rotas[i].zone, AS_UTC);
+		add_if_unknown(list, "rota", rotas[i].name, rotas[i].zone, AS_UTC);
 }
 
 json_t *zones_unknown(struct registry *r)
@@ -113,13 +114,14 @@ json_t *zones_unknown(struct registry *r)
 	char id[ID_TEXT_SIZE];
 
 	OBJECTS_FOREACH (r, &organization_type, const struct organization, o)
-		note(list, "organization", o->name, o->time_zone, AS_UTC);
+		add_if_unknown(list, "organization", o->name, o->time_zone, AS_UTC);
 	for (const struct receivers *rc = NULL; (rc = registry_next_receivers(r, rc));)
-		note_receivers(list, rc);
+		list_receivers_zones(list, rc);
 	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt)
-		note(list, "maintenance", id_format(&mt->id, id), mt->zone, "it never begins");
+		add_if_unknown(
+			list, "maintenance", id_format(&mt->id, id), mt->zone, "it never begins");
 	for (const struct reference *at = references_first(r, REFERENT_HEARTBEATS, ""); at;
 		at = at->next)
-		note_heartbeat(list, &at->entry->m);
+		list_heartbeat_zone(list, &at->entry->m);
 	return list;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Time zones that this machine does not have. Input with one is refused. A stored object may have one all the same, from an
+ * Time zones that this machine does not have. Input with one is rejected. A stored object may still have one, from an
  * earlier release or another version of tzdata: it loads, and is reported here.
  */
 #ifndef QUORATE_REGISTRY_ZONES_H

@@ -49,7 +49,7 @@ static bool is_readable(const char *name)
 	for (const char *p = name; *p; p++)
 		if ((unsigned char)*p < ' ' || *p == 0x7f)
 			return false;
-	return name[strspn(name, " ")] && !name_hides(name, why);
+	return name[strspn(name, " ")] && !name_has_invisible(name, why);
 }
 
 /* People may choose their display names, so a tag of the account keeps them from passing for one another: "Aiko Sato (3fa94c01)". */

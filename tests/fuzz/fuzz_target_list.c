@@ -38,7 +38,7 @@ static void check_monitor(const json_t *monitor)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static const char *const lists[] = {"items", "skipped", "errors"};
-	static const struct list_name_rules rules = {name_form, name_hides};
+	static const struct list_name_rules rules = {name_form, name_has_invisible};
 	const char *why = NULL;
 	struct list_reader *r = list_reader_new((const char *)data, size, &rules, &why);
 	json_t *item;

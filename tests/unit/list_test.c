@@ -18,7 +18,7 @@
 /* A new reference; NULL if the bytes are rejected. */
 static json_t *parse(const char *bytes, size_t size_bytes)
 {
-	static const struct list_name_rules rules = {name_form, name_hides};
+	static const struct list_name_rules rules = {name_form, name_has_invisible};
 	const char *why;
 
 	return list_parse(bytes, size_bytes, &rules, &why);

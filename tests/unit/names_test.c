@@ -79,7 +79,7 @@ static void hidden_characters_are_named(void **state)
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		char why[NAME_WHY_SIZE] = "";
 
-		if (name_hides(cases[i].name, why) != (cases[i].why != NULL) ||
+		if (name_has_invisible(cases[i].name, why) != (cases[i].why != NULL) ||
 			(cases[i].why && !strstr(why, cases[i].why)))
 			fail_msg("%s: %s", cases[i].name, why);
 	}
