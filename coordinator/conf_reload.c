@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The keys of coordinator.yml that a reload cannot apply, because they name what the start has opened. */
+/* The keys of coordinator.yml that a reload cannot apply, because they name what the start has
+ * opened. */
 #include "coordinator/conf.h"
 
 #include "proto/base/log.h"
@@ -11,9 +12,9 @@ static const struct fixed_key {
 	const char *name;
 	size_t offset; /* of a string */
 	/*
-	 * The end of the members that describe the same listener; 0: there are none. They stay too if
-	 * the key is added or removed, or an open door would lose its certificate, and a proxy's socket
-	 * would trust the default header.
+	 * The end of the members that describe the same listener; 0: there are none. They stay too
+	 * if the key is added or removed, or an open door would lose its certificate, and a proxy's
+	 * socket would trust the default header.
 	 */
 	size_t section_end;
 } fixed_keys[] = {

@@ -25,8 +25,8 @@ struct clock_jump {
 
 void clock_jump_init(struct clock_jump *t, int64_t now_ms, int64_t now_wall_ms);
 /*
- * To be called at least every CLOCK_JUMP_TICK_MS, and before a result is used. *GAP_MS is how long the loop stalled, or how far the wall clock moved ahead of the monotonic one (negative:
- * back).
+ * To be called at least every CLOCK_JUMP_TICK_MS, and before a result is used. *GAP_MS is how long
+ * the loop stalled, or how far the wall clock moved ahead of the monotonic one (negative: back).
  */
 enum clock_jump_kind clock_jump_detect(
 	struct clock_jump *t, int64_t now_ms, int64_t now_wall_ms, int64_t *gap_ms);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Starts the checks that are due, and passes their results to the agent. A result loses its vote if the machine or its network was disturbed during the check. */
+/* Starts the checks that are due, and passes their results to the agent. A result loses its vote if
+ * the machine or its network was disturbed during the check. */
 #include "probe/daemon_internal.h"
 
 #include "probe/clock_jump.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Handles the coordinator's requests, which the agent passes on: orders, traces, capabilities, and new pins and addresses. */
+/* Handles the coordinator's requests, which the agent passes on: orders, traces, capabilities, and
+ * new pins and addresses. */
 #include "probe/daemon_internal.h"
 
 #include "probe/conf/bounds.h"

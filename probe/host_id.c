@@ -37,7 +37,8 @@ bool host_id_from(const char *boot_id, char out[HOST_ID_SIZE])
 	return true;
 }
 
-/* LXC mounts a random boot id over that of the kernel. The systemd unit hides /proc/sys, but systemd names the container manager. */
+/* LXC mounts a random boot id over that of the kernel. The systemd unit hides /proc/sys, but
+ * systemd names the container manager. */
 static bool is_in_lxc(void)
 {
 	char *manager = file_read_text("/run/systemd/container", 0, 64);

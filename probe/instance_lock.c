@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The lock is a read lock on one byte of the state directory, or of the token file if that directory is missing, so it needs
- * no write access. Name and token select the byte, because different probes may share the directory.
+ * The lock is a read lock on one byte of the state directory, or of the token file if that
+ * directory is missing, so it needs no write access. Name and token select the byte, because
+ * different probes may share the directory.
  */
 #include "probe/instance_lock.h"
 
@@ -29,7 +30,8 @@ static off_t offset_of(const char *name, const char *token)
 	return (off_t)(bits >> 1);
 }
 
-/* Read locks do not exclude each other, so this sets one, and then looks for that of another process. */
+/* Read locks do not exclude each other, so this sets one, and then looks for that of another
+ * process. */
 static bool try_lock(int fd, off_t offset)
 {
 	struct flock own = {.l_type = F_RDLCK, .l_whence = SEEK_SET, .l_start = offset, .l_len = 1};

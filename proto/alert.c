@@ -9,9 +9,9 @@
 
 #include <stdlib.h>
 
-#define TEXT_MAX_BYTES                                                                             \
-	(1 << 20)        /* generous, because each text is limited where it enters an alert */
-#define USUAL_BYTES 4000 /* the typical size of a document */
+/* generous, because each text is limited where it enters an alert */
+#define TEXT_MAX_BYTES (1 << 20)
+#define USUAL_BYTES    4000 /* the typical size of a document */
 
 _Static_assert(sizeof(enum alert_kind) == sizeof(int), "FIELD_ENUM is an int");
 

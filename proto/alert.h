@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * An alert, and an event about one. The table in alert.c describes the released JSON document, in which the API, the store and
- * the outbox hold an alert. Programs decode that document once, and work with the struct.
+ * An alert, and an event about one. The table in alert.c describes the released JSON document, in
+ * which the API, the store and the outbox hold an alert. Programs decode that document once, and
+ * work with the struct.
  *
- * A time that is not set is UNSET, and a string NULL. Evidence, which is passed on but rarely read, stays JSON text (block.h).
- * Each object keeps the members that its table lacks in `others`, so a document of another version loses nothing.
+ * A time that is not set is UNSET, and a string NULL. Evidence, which is passed on but rarely read,
+ * stays JSON text (block.h). Each object keeps the members that its table lacks in `others`, so a
+ * document of another version loses nothing.
  */
 #ifndef QUORATE_ALERT_H
 #define QUORATE_ALERT_H
@@ -40,16 +42,19 @@ struct alert_objective {
 #define PATTERN_INTERMITTENT   "intermittent"
 
 struct alert_reason {
-	char *code; /* of a check (quorate/reason.h), or of the coordinator, such as "quorum.flapping" */
+	/* Of a check (quorate/reason.h), or of the coordinator, such as "quorum.flapping". */
+	char *code;
 	char *text;    /* a description of the finding */
 	char *pattern; /* of a failures alert, one of the above; NULL: 0.6.0 or older wrote it */
 	bool blocked;  /* the target blocks all seats */
-	bool unconfirmed; /* the alert only informs: one seat saw its certificate, or its seats fail together */
+	/* The alert only informs: one seat saw its certificate, or its seats fail together. */
+	bool unconfirmed;
 	char *class, *ja; /* of the reason of a check: its class, and its Japanese sentence */
 	struct json_block others;
 };
 
-/* The certificate that a certificate alert is about. The last members are those of struct sighting (core/sightings.h). */
+/* The certificate that a certificate alert is about. The last members are those of struct sighting
+ * (core/sightings.h). */
 struct alert_certificate {
 	char *fingerprint; /* NULL: the alert names no certificate */
 	char *name;
@@ -126,14 +131,14 @@ struct alert {
 	struct json_block observed, quorum, votes, labels;
 	struct json_block monitors; /* names that the alert of a probe lists */
 	struct json_block paths, picture;
-	struct json_block regions,
-		changes; /* the regions that see the outage, and the changes that preceded it */
+	/* The regions that see the outage, and the changes that preceded it. */
+	struct json_block regions, changes;
 	struct alert_opening opening;
 	struct json_block recovery; /* the quorum and the votes that have closed it */
-	struct json_block
-		superseded; /* former names and severities, for receivers that identify alerts by them */
-	struct json_block
-		receivers; /* the organization's channels that have received the alert, or will receive it */
+	/* former names and severities, for receivers that identify alerts by them */
+	struct json_block superseded;
+	/* The organization's channels that have received the alert, or will receive it. */
+	struct json_block receivers;
 	char *time_zone; /* only in messages: that of the organization */
 	struct json_block others;
 };
@@ -142,14 +147,16 @@ extern const struct schema alert_schema, alert_monitor_schema, alert_probe_schem
 
 /* Makes A an open alert in which nothing is set. */
 void alert_init(struct alert *a);
-/* DOCUMENT may be NULL, or lack any member. Returns whether all of its members were valid; OUT needs alert_clear() in any case. */
+/* DOCUMENT may be NULL, or lack any member. Returns whether all of its members were valid; OUT
+ * needs alert_clear() in any case. */
 bool alert_decode(const json_t *document, struct alert *out);
 void alert_clear(struct alert *a);
 /* The document as a new reference, and as text that the caller frees. A has a kind. */
 json_t *alert_encode(const struct alert *a);
 char *alert_text(const struct alert *a);
 
-/* The id and the name of the monitor, probe or objective that A is about. The id is zero and the name NULL if A lacks them. */
+/* The id and the name of the monitor, probe or objective that A is about. The id is zero and the
+ * name NULL if A lacks them. */
 const struct id *alert_subject_id(const struct alert *a);
 const char *alert_subject_name(const struct alert *a);
 
@@ -166,11 +173,13 @@ struct alert_event {
 	struct alert alert;      /* the data of TOPIC_ALERT; otherwise nothing is set in it */
 	const json_t *data;      /* borrowed: the data of other topics */
 	const json_t *mass_flip; /* borrowed: the mass flip that has held it back; NULL: none */
-	/* Borrowed: the incident that the alert shares on a pager, as its "key" and its numbers of "open" and "acknowledged" alerts. NULL: none. */
+	/* Borrowed: the incident that the alert shares on a pager, as its "key" and its numbers of
+	 * "open" and "acknowledged" alerts. NULL: none. */
 	const json_t *incident;
 	bool lapsed; /* it ends an acknowledgement */
 	bool brief;  /* a closing whose recipient has not received the opening */
-	/* It is marked as a message that wakes its recipient, or as one that does not, whatever its type. */
+	/* It is marked as a message that wakes its recipient, or as one that does not, whatever its
+	 * type. */
 	bool wakes, quiet;
 };
 #define EVENT_WAKES_MEMBER "wakes"

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The reasons why an alert closes without a recovery: the values of its "closed_because". They are stored, and programs compare
- * them, so a released text never changes. Each needs a translation in coordinator/messages/notification_closings.c.
+ * The reasons why an alert closes without a recovery: the values of its "closed_because". They are
+ * stored, and programs compare them, so a released text never changes. Each needs a translation in
+ * coordinator/messages/notification_closings.c.
  */
 #ifndef QUORATE_ALERT_CLOSING_H
 #define QUORATE_ALERT_CLOSING_H
@@ -28,7 +29,8 @@
 #define CLOSED_PER_MONITOR             "each monitor that cannot be judged gets its own alert"
 /* An alert, such as `flapping`, has ended although its monitor is down. */
 #define CLOSED_WHILE_DOWN "the monitor is down"
-/* The same for `slow` and `loss`, which also end like this while the monitor flaps or is recovering. */
+/* The same for `slow` and `loss`, which also end like this while the monitor flaps or is
+ * recovering. */
 #define CLOSED_IN_OUTAGE "the monitor is down or unstable"
 
 #endif

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The types of events, and a view of the enums in the document of an alert. The view is for code that passes documents on, and
- * only selects them; all other code decodes them (alert.h). tests/lint/layers.awk rejects comparisons of these members as strings.
+ * The types of events, and a view of the enums in the document of an alert. The view is for code
+ * that passes documents on, and only selects them; all other code decodes them (alert.h).
+ * tests/lint/layers.awk rejects comparisons of these members as strings.
  */
 #ifndef QUORATE_ALERT_VIEW_H
 #define QUORATE_ALERT_VIEW_H
@@ -35,7 +36,8 @@ enum event_type { EVENT_TYPE_ROWS(EVENT_TYPE_ENUM) EVENT_UNKNOWN };
 #undef EVENT_TYPE_ENUM
 extern const char *const event_type_names[]; /* by enum event_type; NULL for EVENT_UNKNOWN */
 
-/* The kind of data in an event. It follows from the prefix of the type, also for a type of a later version. */
+/* The kind of data in an event. It follows from the prefix of the type, also for a type of a later
+ * version. */
 enum event_topic { TOPIC_OTHER, TOPIC_ALERT, TOPIC_MANY_ALERTS, TOPIC_COORDINATOR };
 enum event_topic event_topic_of(const char *type); /* TYPE may be NULL */
 

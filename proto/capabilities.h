@@ -57,13 +57,13 @@ enum restriction {
 void capabilities_policy(const struct capabilities *can, struct policy *out);
 /*
  * Decides whether a probe that announced CAN is allowed and able to check M. POLICY comes from
- * capabilities_policy(). If the target is a name, its address is not evaluated, since only the probe
- * will know it.
+ * capabilities_policy(). If the target is a name, its address is not evaluated, since only the
+ * probe will know it.
  */
 enum restriction capabilities_check(
 	const struct capabilities *can, const struct policy *policy, const struct monitor *m);
-/* Describes RESTRICTION (not RESTRICTION_NONE) as the end of a sentence about the probe: "may not contact
- * 10.0.0.5". Returns OUT. */
+/* Describes RESTRICTION (not RESTRICTION_NONE) as the end of a sentence about the probe: "may not
+ * contact 10.0.0.5". Returns OUT. */
 #define RESTRICTION_TEXT_SIZE 128
 char *restriction_text(enum restriction restriction, const struct capabilities *can,
 	const struct monitor *m, char out[RESTRICTION_TEXT_SIZE]);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The headers by which web firewalls mark a challenge. The site behind the firewall got no request. */
+/* The headers by which web firewalls mark a challenge. The site behind the firewall got no
+ * request. */
 #ifndef QUORATE_PROTO_CHALLENGE_H
 #define QUORATE_PROTO_CHALLENGE_H
 

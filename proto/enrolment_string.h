@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The text of an enrolment key: a join string (joinstring.h) with its own prefix and without "expires". Any number of probes use
- * it. Its member "probe" is the name of the key, with which the names of these probes begin.
+ * The text of an enrolment key: a join string (joinstring.h) with its own prefix and without
+ * "expires". Any number of probes use it. Its member "probe" is the name of the key, with which the
+ * names of these probes begin.
  */
 #ifndef QUORATE_PROTO_ENROLMENT_STRING_H
 #define QUORATE_PROTO_ENROLMENT_STRING_H

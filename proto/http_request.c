@@ -28,7 +28,8 @@ void http_request_reset(CURL *easy, const struct http_call *request)
 	CURL_SET(easy, USERAGENT, "quorate/" QUORATE_VERSION);
 	CURL_SET(easy, NOSIGNAL, 1L);
 	CURL_SET(easy, HTTPHEADER, request->headers);
-	/* With Debian's default, libcurl parses the CA certificates for each connection: 95 ms of CPU. */
+	/* With Debian's default, libcurl parses the CA certificates for each connection: 95 ms of
+	 * CPU. */
 	if (!request->trusts_ca_directory)
 		CURL_SET(easy, CAPATH, NULL);
 	if (request->ca_file) {

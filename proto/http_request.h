@@ -22,7 +22,8 @@ struct http_call {
 	const char *url;
 	bool https_only;
 	const char *ca_file; /* replaces the trusted certificates of the system */
-	/* Trusts the system's directory of certificates besides its bundle, as curl(1) does. This is too slow for a daemon. */
+	/* Trusts the system's directory of certificates besides its bundle, as curl(1) does. This
+	 * is too slow for a daemon. */
 	bool trusts_ca_directory;
 	/* These are borrowed until the transfer ends. */
 	struct curl_slist *headers;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The join string's two layers: base64url (RFC 4648, section 5, no padding) around a JSON object. */
+/* The join string's two layers: base64url (RFC 4648, section 5, no padding) around a JSON
+ * object. */
 #include "proto/joinstring.h"
 
 #include "proto/base/dump.h"
@@ -181,7 +182,8 @@ static char *encode(const struct form *form, const struct join_string *j)
 	return line;
 }
 
-/* Decodes the base64url TEXT to a NUL-terminated string. Returns NULL if TEXT is invalid or empty. */
+/* Decodes the base64url TEXT to a NUL-terminated string. Returns NULL if TEXT is invalid or
+ * empty. */
 static char *decode_base64(const char *text, size_t n, size_t *out_size)
 {
 	char *out = mem_alloc(n + 1);

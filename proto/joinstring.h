@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
  * The join string: one line that carries everything a new probe needs to find its coordinator, to
- * recognise it, and to authenticate once. The coordinator creates it, and `quorate-probe join` reads it.
+ * recognise it, and to authenticate once. The coordinator creates it, and `quorate-probe join`
+ * reads it.
  *
  *   quorate-join-1:BASE64URL({"addresses": […], "pin": […] or "ca_name", "probe",
  *                             "organization", "secret", "expires"})
  *
- * A join string contains a secret: wipe it after use, and never log it. Errors never show its content.
+ * A join string contains a secret: wipe it after use, and never log it. Errors never show its
+ * content.
  */
 #ifndef QUORATE_PROTO_JOINSTRING_H
 #define QUORATE_PROTO_JOINSTRING_H
@@ -27,13 +29,15 @@ struct join_string {
 	struct strings pins; /* "sha256//BASE64" of the coordinator's public key: any of them */
 	char *ca_name;       /* instead of pins: the name in its certificate; NULL: none */
 	char *probe;
-	char *organization; /* the only organization that the probe serves, permanently; NULL: it is shared */
+	/* The only organization that the probe serves, permanently; NULL: it is shared. */
+	char *organization;
 	char *secret; /* SECRET */
 	int64_t expires_wall_ms;
 };
 extern const struct schema join_string_schema;
 
-/* Returns the join string without a newline, or NULL if it would be too long. The caller frees it. */
+/* Returns the join string without a newline, or NULL if it would be too long. The caller frees
+ * it. */
 char *join_string_encode(const struct join_string *j);
 /*
  * Decodes SIZE_BYTES of TEXT, which may be surrounded by whitespace. Returns 0, or -1 with

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Requests for the screenshot of a failed browser check, and their responses, as the link carries them. */
+/* Requests for the screenshot of a failed browser check, and their responses, as the link carries
+ * them. */
 #ifndef QUORATE_PROTO_PICTURE_H
 #define QUORATE_PROTO_PICTURE_H
 

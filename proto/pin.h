@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The pin of a public key: "sha256//" and the base64 of the SHA-256 of its SubjectPublicKeyInfo, as
- * curl writes it (--pinnedpubkey). A client with the pin authenticates the server without a certificate authority, and also after the certificate of the same key was renewed.
+ * curl writes it (--pinnedpubkey). A client with the pin authenticates the server without a
+ * certificate authority, and also after the certificate of the same key was renewed.
  */
 #ifndef QUORATE_PROTO_PIN_H
 #define QUORATE_PROTO_PIN_H

@@ -8,7 +8,8 @@
 
 /* R as JSON, to be freed by the caller. */
 char *result_text(const struct result *r);
-/* Like result_text(), but replaces the content of TEXT. The caller zeroes TEXT before its first use, and clears it. */
+/* Like result_text(), but replaces the content of TEXT. The caller zeroes TEXT before its first
+ * use, and clears it. */
 void result_write(struct buf *text, const struct result *r);
 
 #endif

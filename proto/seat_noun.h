@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The word for a seat in messages: "region" if each seat is one region, and otherwise "location". */
+/* The word for a seat in messages: "region" if each seat is one region, and otherwise
+ * "location". */
 #ifndef QUORATE_SEAT_NOUN_H
 #define QUORATE_SEAT_NOUN_H
 

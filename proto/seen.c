@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A custom field and not an object of the table, so that a result without a value is encoded with one test. */
+/* A custom field and not an object of the table, so that a result without a value is encoded with
+ * one test. */
 #include "proto/seen.h"
 
 #include "proto/base/encoding.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The value that seats compare (quorate/seen.h) as JSON: {"hash", "text", "mixed"}, and in sentences. */
+/* The value that seats compare (quorate/seen.h) as JSON: {"hash", "text", "mixed"}, and in
+ * sentences. */
 #ifndef QUORATE_PROTO_SEEN_H
 #define QUORATE_PROTO_SEEN_H
 
@@ -14,7 +15,8 @@ json_t *seen_encode(const struct seen_value *seen);
 /* The hash in IN, which may be NULL; zero: there is none. */
 struct seen_hash seen_hash_in(const json_t *in);
 void seen_clear(struct seen_value *seen);
-/* The TEXT of a value for a sentence: in quotes, unless it is MIXED and so has its own. The caller frees it. */
+/* The TEXT of a value for a sentence: in quotes, unless it is MIXED and so has its own. The caller
+ * frees it. */
 char *seen_quote(const char *text, bool mixed);
 
 #endif

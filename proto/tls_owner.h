@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The data of OpenSSL's callbacks, for a context that libcurl has made. libcurl can keep a connection, and call into it,
- * after the transfer has ended and its data was freed. So the owner of the data holds a reference to the context, and
- * detaches from it in the end. Callbacks then get NULL.
+ * The data of OpenSSL's callbacks, for a context that libcurl has made. libcurl can keep a
+ * connection, and call into it, after the transfer has ended and its data was freed. So the owner
+ * of the data holds a reference to the context, and detaches from it in the end. Callbacks then get
+ * NULL.
  */
 #ifndef QUORATE_PROTO_TLS_OWNER_H
 #define QUORATE_PROTO_TLS_OWNER_H

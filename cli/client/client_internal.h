@@ -24,11 +24,11 @@ struct client {
 	char *url;    /* as the user wrote it */
 	char *base;   /* the prefix of request URLs */
 	char *socket; /* unix socket; NULL: none */
-	const char
-		*denied; /* the local socket that was skipped for lack of permission; NULL: none */
-	char *key;       /* NULL: none found */
-	char *key_from;  /* the source of the key, for messages */
-	bool local;      /* unix socket or loopback: the key may be sent in the clear */
+	/* The local socket that was skipped for lack of permission; NULL: none. */
+	const char *denied;
+	char *key;          /* NULL: none found */
+	char *key_from;     /* the source of the key, for messages */
+	bool local;         /* unix socket or loopback: the key may be sent in the clear */
 	struct login login; /* empty unless URL is the address that `quorate login` has saved */
 	char *pins;         /* of the trusted public keys, separated by ";"; NULL: no pinning */
 	char *ca;           /* file of trusted CAs; NULL: the system's */
@@ -46,7 +46,8 @@ int client_finish(struct client *c, CURLcode code, const struct buf *body, json_
 
 /* Prints one error line to the client's `err`. */
 void client_say(const struct client *c, const char *format, ...) PRINTF_LIKE(2, 3);
-/* The first sets login, url, base, socket and local; the second key and key_from. Both return 0, or -1 after printing an error. */
+/* The first sets login, url, base, socket and local; the second key and key_from. Both return 0, or
+ * -1 after printing an error. */
 MUST_CHECK int client_load_url(struct client *c, const struct client_options *options);
 MUST_CHECK int client_load_key(struct client *c, const struct client_options *options);
 bool client_has_tls(const struct client *c);
@@ -55,7 +56,8 @@ bool client_has_tls(const struct client *c);
 MUST_CHECK int client_load_trust(struct client *c, const struct client_options *options);
 /* Configures certificate verification on the curl handle. */
 void client_set_trust(struct client *c);
-/* If CODE means that the certificate is not trusted, prints that and how to accept it, and returns true. */
+/* If CODE means that the certificate is not trusted, prints that and how to accept it, and returns
+ * true. */
 bool client_report_untrusted(struct client *c, CURLcode code, const char *curl_message);
 
 #endif

@@ -8,7 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns the pins of the door's current and next key as one allocated string; NULL: the coordinator does not provide them. */
+/* Returns the pins of the door's current and next key as one allocated string; NULL: the
+ * coordinator does not provide them. */
 static char *door_pins(struct client *client)
 {
 	json_t *status = NULL, *door = NULL;

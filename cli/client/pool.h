@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Several slow requests at a time, with the settings of one client. Errors are returned, not printed. */
+/* Several slow requests at a time, with the settings of one client. Errors are returned, not
+ * printed. */
 #ifndef QUORATE_CLI_POOL_H
 #define QUORATE_CLI_POOL_H
 
@@ -22,7 +23,8 @@ struct pool *pool_new(struct client *client, int64_t timeout_ms);
 void pool_free(struct pool *pool);
 /* BODY is borrowed, and may be NULL. */
 void pool_post(struct pool *pool, const char *path, const json_t *body, void *arg);
-/* Waits at most WAIT_MS for the end of a request. Returns false if none has ended, which may also happen earlier. */
+/* Waits at most WAIT_MS for the end of a request. Returns false if none has ended, which may also
+ * happen earlier. */
 MUST_CHECK bool pool_wait(struct pool *pool, int wait_ms, struct pool_response *out);
 
 #endif

@@ -4,7 +4,8 @@
 #include "proto/alert_view.h"
 #include "proto/base/text.h"
 
-/* Posts VERB for the alert of the first operand. Returns the changed alert, or NULL after an error. */
+/* Posts VERB for the alert of the first operand. Returns the changed alert, or NULL after an
+ * error. */
 static json_t *post_alert_action(struct cli *cli, const char *verb, const char *comment)
 {
 	json_t *body = comment ? json_pack("{s:s}", "comment", comment) : NULL;
@@ -30,7 +31,8 @@ static bool has_selector(const struct args *args)
 	       args_has(args, "match") || args_has(args, "org");
 }
 
-/* The body of POST /alerts/ack; NULL after an error. The operands are cases here, so monitors are named by an option. */
+/* The body of POST /alerts/ack; NULL after an error. The operands are cases here, so monitors are
+ * named by an option. */
 static json_t *selection_of(struct cli *cli, const struct args *args)
 {
 	json_t *body = cli_coverage(cli, args), *monitors = json_array();

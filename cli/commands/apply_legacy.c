@@ -85,7 +85,8 @@ static const json_t *find_by_name(const json_t *list, const char *name)
 	return NULL;
 }
 
-/* An item without an organization belongs to that of the API key; ORGANIZATION is "" for that one. */
+/* An item without an organization belongs to that of the API key; ORGANIZATION is "" for that
+ * one. */
 static bool belongs(const json_t *item, const char *organization)
 {
 	return strcmp(member_text_or_empty(item, "organization"), organization) == 0;
@@ -248,7 +249,8 @@ static bool put_objects(struct run *run)
 
 /* ---- the whole request */
 
-/* The coordinator itself rejects lists of kinds that it cannot apply from files. Returns its response, or NULL if the request failed. */
+/* The coordinator itself rejects lists of kinds that it cannot apply from files. Returns its
+ * response, or NULL if the request failed. */
 static json_t *post_monitors(struct run *run)
 {
 	json_t *body = json_copy((json_t *)(uintptr_t)run->body), *response = NULL;

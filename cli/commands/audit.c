@@ -17,7 +17,8 @@ static char *value_json(const json_t *value)
 					     : mem_strdup("none");
 }
 
-/* How many bytes of the common beginning of two values are left out, so that their difference is within the columns. */
+/* How many bytes of the common beginning of two values are left out, so that their difference is
+ * within the columns. */
 static size_t hidden_bytes(const char *a, const char *b)
 {
 	size_t n = 0;
@@ -46,7 +47,8 @@ static void print_values(struct cli *cli, const json_t *change)
 	free(to);
 }
 
-/* Prints, for example, "  interval: "60s" → "30s"", and nothing for an object that was created or deleted as a whole. */
+/* Prints, for example, "  interval: "60s" → "30s"", and nothing for an object that was created or
+ * deleted as a whole. */
 static void print_changes(struct cli *cli, const json_t *entry)
 {
 	json_t *change;

@@ -16,10 +16,12 @@
 
 struct cli_change {
 	const char *path; /* of the object in the API; NULL: change_path() */
-	/* Changes DOCUMENT, and may run several times. Returns an enum cli_exit, after reporting errors. */
+	/* Changes DOCUMENT, and may run several times. Returns an enum cli_exit, after reporting
+	 * errors. */
 	int (*apply)(struct cli *cli, json_t *document, void *arg);
 	void *arg;
-	/* Prints the stored object and returns an enum cli_exit; NULL: a confirmation is printed. */
+	/* Prints the stored object and returns an enum cli_exit; NULL: a confirmation is
+	 * printed. */
 	int (*print)(struct cli *cli, const json_t *object);
 	/* If not NULL, gets the fields that the coordinator rejects, which are then not printed. */
 	struct problems *rejected;
@@ -30,7 +32,8 @@ struct cli_change {
 int change_run(struct cli *cli, const struct cli_change *change);
 /* The first operand, with the organization of --org before it. The caller frees it. */
 char *change_name(const struct cli *cli);
-/* The path of the object that the first operand and --org name, by `call` of the command. The caller frees it. */
+/* The path of the object that the first operand and --org name, by `call` of the command. The
+ * caller frees it. */
 char *change_path(const struct cli *cli);
 /* Copies FIELDS into OBJECT: maps are merged, lists and other values are replaced. */
 void change_merge(json_t *object, json_t *fields);
@@ -44,7 +47,8 @@ int change_require(struct cli *cli, const json_t *fields);
 int change_set(struct cli *cli, json_t *fields);
 
 /* ---- receivers_change.c */
-/* Sets the field of ITEM that WORD, "KEY=VALUE", names; the value is YAML. Returns an enum cli_exit. */
+/* Sets the field of ITEM that WORD, "KEY=VALUE", names; the value is YAML. Returns an enum
+ * cli_exit. */
 int receivers_read_field(struct cli *cli, json_t *item, const char *word);
 
 /* ---- edit.c */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* quorate channel test: checks that a channel can deliver. quorate template preview: shows the message that it would send. */
+/* quorate channel test: checks that a channel can deliver. quorate template preview: shows the
+ * message that it would send. */
 #include "cli/commands/receivers.h"
 #include "proto/base/file.h"
 #include "proto/base/terminal.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* quorate coordinator: the coordinators that share a database, and handing over from one to another. */
+/* quorate coordinator: the coordinators that share a database, and handing over from one to
+ * another. */
 #include "cli/commands/cli.h"
 #include "proto/base/clock.h"
 #include "proto/base/table.h"

@@ -23,7 +23,8 @@ void csv_text(FILE *out, const char *text)
 	fputc('"', out);
 }
 
-/* The rules differ by program and locale, so this errs on the safe side. U+FF00 to U+FF3F has the full-width digits and signs. */
+/* The rules differ by program and locale, so this errs on the safe side. U+FF00 to U+FF3F has the
+ * full-width digits and signs. */
 static bool may_be_converted(const char *text)
 {
 	unsigned char first = (unsigned char)*text;

@@ -12,11 +12,13 @@
  */
 void csv_text(FILE *out, const char *text);
 
-/* The first bytes of a file for spreadsheets. Without them Excel reads the file in the local code page. */
+/* The first bytes of a file for spreadsheets. Without them Excel reads the file in the local code
+ * page. */
 #define CSV_BYTE_ORDER_MARK "\xef\xbb\xbf"
 /*
- * Prints TEXT as a cell that a spreadsheet shows unchanged. Quotes do not keep 0123, 1E5 or 3-4 from becoming numbers and dates,
- * so such a text is written as a formula that consists of one string: ="0123". The dashboard does the same in csv.js.
+ * Prints TEXT as a cell that a spreadsheet shows unchanged. Quotes do not keep 0123, 1E5 or 3-4
+ * from becoming numbers and dates, so such a text is written as a formula that consists of one
+ * string: ="0123". The dashboard does the same in csv.js.
  */
 void csv_spreadsheet_text(FILE *out, const char *text);
 

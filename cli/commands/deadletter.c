@@ -36,7 +36,8 @@ static int command_deadletter_list(struct cli *cli, const struct args *args)
 	return cli_show(cli, list, print_letters);
 }
 
-/* Sends REQUEST for the dead letter or the channel that ARGS name. DONE describes the affected messages in the confirmation. */
+/* Sends REQUEST for the dead letter or the channel that ARGS name. DONE describes the affected
+ * messages in the confirmation. */
 static int act_on_dead_letters(
 	struct cli *cli, const struct args *args, const char *request, const char *done)
 {

@@ -65,7 +65,8 @@ static int remove_cb(
 	return remove(path);
 }
 
-/* The variable may have arguments, as in "code --wait", so the shell runs it. Only the editor handles Ctrl-C. */
+/* The variable may have arguments, as in "code --wait", so the shell runs it. Only the editor
+ * handles Ctrl-C. */
 static int run_editor(struct cli *cli, const char *file)
 {
 	const char *editor = env_or("VISUAL", env_or("EDITOR", "vi"));
@@ -160,8 +161,8 @@ static int store_document(struct cli *cli, const char *path, struct edit *e, str
 		status = CLI_USAGE;
 	} else if (json_object_size(e->edited) == 0 || json_equal(e->edited, e->original)) {
 		cli_note(cli, "Nothing was changed.");
-		(void)args_value(
-			cli->args, "output"); /* there is no document, but that is no error */
+		/* There is no document, but that is no error. */
+		(void)args_value(cli->args, "output");
 	} else {
 		status = change_run(cli, &(struct cli_change){.path = path,
 						 .apply = merge_cb,

@@ -13,7 +13,8 @@
 static const char *const computed_fields[] = {
 	"id", "revision", "state", "since", "pause", "maintenance", "domain", "source"};
 
-/* Returns M in the short form: the name first, and the type as the key of the target ("http: https://…"). */
+/* Returns M in the short form: the name first, and the type as the key of the target ("http:
+ * https://…"). */
 static json_t *short_form(json_t *m)
 {
 	json_t *out = json_pack("{s:O}", "name", json_object_get(m, "name"));
@@ -81,7 +82,8 @@ static void note_left_out(struct cli *cli, json_t *objects)
 	free(lists);
 }
 
-/* The file with all OBJECTS and MONITORS; what monitors refer to comes before them. A new reference. */
+/* The file with all OBJECTS and MONITORS; what monitors refer to comes before them. A new
+ * reference. */
 static json_t *whole_file(json_t *objects, json_t *monitors)
 {
 	json_t *file = json_object();
@@ -117,7 +119,8 @@ static void note_omissions(struct cli *cli, const json_t *omissions)
 	cli_note(cli, "  results, alerts, past maintenance, the audit log and coordinator.yml");
 }
 
-/* A file of monitors does not need the other objects, and an older coordinator cannot export them: then *OBJECTS is NULL. */
+/* A file of monitors does not need the other objects, and an older coordinator cannot export them:
+ * then *OBJECTS is NULL. */
 static int fetch_objects(
 	struct client *client, const char *organization, bool all, json_t **objects)
 {

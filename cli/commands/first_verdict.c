@@ -86,7 +86,8 @@ static bool is_forbidden(const json_t *explanation)
 	return json_array_size(votes) > 0;
 }
 
-/* Returns false if MONITOR has to be polled again, which is never the case with LAST. Sets *FORBIDDEN if no probe may check it. */
+/* Returns false if MONITOR has to be polled again, which is never the case with LAST. Sets
+ * *FORBIDDEN if no probe may check it. */
 static bool poll_monitor(struct cli *cli, const json_t *monitor, bool last, bool *forbidden)
 {
 	json_t *explanation =
@@ -135,7 +136,8 @@ void first_verdicts_print(struct cli *cli, const json_t *monitors)
 			"'allow' in probe.yml and reload the probe, or remove the monitor");
 }
 
-/* Whether a probe has reported, which is enough to see a redirect, or none is going to. The LOST probes keep their seats. */
+/* Whether a probe has reported, which is enough to see a redirect, or none is going to. The LOST
+ * probes keep their seats. */
 static bool has_first_result(const json_t *explanation, const json_t *lost)
 {
 	const json_t *votes = value_at(explanation, "votes"), *vote, *probe;
@@ -150,7 +152,8 @@ static bool has_first_result(const json_t *explanation, const json_t *lost)
 	return n_lost == json_array_size(votes) || !expects_votes(explanation);
 }
 
-/* Prints the notices of those in WAITING that have a result, and removes them. Returns false after an error. */
+/* Prints the notices of those in WAITING that have a result, and removes them. Returns false after
+ * an error. */
 static bool poll_notices(struct cli *cli, json_t *waiting, const json_t *lost)
 {
 	bool succeeded = true;

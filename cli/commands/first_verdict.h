@@ -5,12 +5,16 @@
 
 #include "cli/commands/cli.h"
 
-/* Prints one line for each of MONITORS (documents of the API) as soon as it has a verdict, or after
- * a timeout. Paused monitors and heartbeats are skipped. Warns if no probe may check one of them. */
+/*
+ * Prints one line for each of MONITORS (documents of the API) as soon as it has a verdict, or after
+ * a timeout. Paused monitors and heartbeats are skipped. Warns if no probe may check one of them.
+ */
 void first_verdicts_print(struct cli *cli, const json_t *monitors);
-/* For scripts: prints only the notices about redirects, to standard error, and waits only briefly for the first results. */
+/* For scripts: prints only the notices about redirects, to standard error, and waits only briefly
+ * for the first results. */
 void first_verdicts_note(struct cli *cli, const json_t *monitors);
-/* Warns on standard error if EXPLANATION says that redirects end on another site, or lead through plain HTTP. */
+/* Warns on standard error if EXPLANATION says that redirects end on another site, or lead through
+ * plain HTTP. */
 void first_verdict_warn_redirect(struct cli *cli, const json_t *explanation);
 
 #endif

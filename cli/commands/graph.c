@@ -5,7 +5,8 @@
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 
-/* Copies the option NAME, a time or how long ago, into BODY if it is given. Returns false after an error. */
+/* Copies the option NAME, a time or how long ago, into BODY if it is given. Returns false after an
+ * error. */
 static bool add_instant(struct cli *cli, const struct args *args, const char *name, json_t *body)
 {
 	char text[TIME_TEXT_SIZE];

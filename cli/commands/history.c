@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* quorate history: verdicts and response times of a monitor in steps, and the states that it was in. */
+/* quorate history: verdicts and response times of a monitor in steps, and the states that it was
+ * in. */
 #include "cli/commands/cli.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"

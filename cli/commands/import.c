@@ -128,7 +128,8 @@ static int reject_import_format(struct cli *cli, const char *format)
 	return CLI_USAGE;
 }
 
-/* Whether NAME is a time zone of this system. The C library would silently treat any other name as UTC. */
+/* Whether NAME is a time zone of this system. The C library would silently treat any other name as
+ * UTC. */
 static bool is_zone(const char *name)
 {
 	char *path = mem_printf("/usr/share/zoneinfo/%s", name), head[4];

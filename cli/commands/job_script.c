@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The address is a secret, so curl reads it from a file descriptor: a command line can be read by everybody on the machine.
- * Address and pins come from the coordinator, and are texts without quotes, blanks or line ends.
+ * The address is a secret, so curl reads it from a file descriptor: a command line can be read by
+ * everybody on the machine. Address and pins come from the coordinator, and are texts without
+ * quotes, blanks or line ends.
  */
 #include "cli/commands/job_script.h"
 
@@ -155,7 +156,8 @@ static const char run_job[] =
 	"report \"$quorate_status\" \"$quorate_output\"\n"
 	"exit \"$quorate_status\"\n";
 
-/* Whether TEXT needs no escaping between double quotes, in a shell and in a curl configuration file. */
+/* Whether TEXT needs no escaping between double quotes, in a shell and in a curl configuration
+ * file. */
 static bool is_plain(const char *text)
 {
 	for (; *text; text++)

@@ -8,9 +8,11 @@
 #include <jansson.h>
 #include <stdio.h>
 
-/* JOB: as GET /monitors/ID/heartbeat returns it. Returns -1, and prints nothing, if its address cannot be quoted. */
+/* JOB: as GET /monitors/ID/heartbeat returns it. Returns -1, and prints nothing, if its address
+ * cannot be quoted. */
 int job_script_print(FILE *out, const json_t *job);
-/* Prints a curl command to standard error, if curl cannot request the address of JOB without its pins. */
+/* Prints a curl command to standard error, if curl cannot request the address of JOB without its
+ * pins. */
 void job_script_note_curl(struct cli *cli, const json_t *job);
 
 #endif

@@ -116,8 +116,8 @@ static void print_columns(struct cli *cli, const struct list_file *list, const j
 	free(ignored);
 }
 
-/* A new object with the targets of the monitors by their names, in the organization that OPTIONS or the key select. NULL after
- * printing an error. */
+/* A new object with the targets of the monitors by their names, in the organization that OPTIONS or
+ * the key select. NULL after printing an error. */
 static json_t *stored_targets(struct cli *cli, const json_t *options)
 {
 	json_t *stored = cli_list(cli, 0, "GET /monitors"), *monitor;
@@ -139,7 +139,8 @@ static json_t *stored_targets(struct cli *cli, const json_t *options)
 	return targets;
 }
 
-/* Whether MONITOR has the target STORED. The decoder converts ws:// to http://, and international names to ASCII. */
+/* Whether MONITOR has the target STORED. The decoder converts ws:// to http://, and international
+ * names to ASCII. */
 static bool is_stored_as(const json_t *monitor, const char *stored)
 {
 	struct problems ignored = {0};
@@ -154,7 +155,8 @@ static bool is_stored_as(const json_t *monitor, const char *stored)
 	return is_same;
 }
 
-/* A list only adds monitors, so an edited row does not do what its author expects. NAMES has the stored names by their targets. */
+/* A list only adds monitors, so an edited row does not do what its author expects. NAMES has the
+ * stored names by their targets. */
 static void note_edit(struct cli *cli, const struct list_file *list, const json_t *item,
 	const json_t *targets, const json_t *names)
 {
@@ -189,7 +191,8 @@ static const char *former_name(const json_t *item, const json_t *targets)
 	return NULL;
 }
 
-/* A row of which an earlier version made a monitor under another name keeps that name, so that it is not created again. */
+/* A row of which an earlier version made a monitor under another name keeps that name, so that it
+ * is not created again. */
 static int compare_with_stored(struct cli *cli, const struct list_file *list, const json_t *options)
 {
 	json_t *targets = stored_targets(cli, options), *names, *item;
@@ -231,7 +234,8 @@ static bool has_other_organizations(struct cli *cli)
 	return has;
 }
 
-/* The monitors would be created in another organization than the list says, whose people would not be notified. */
+/* The monitors would be created in another organization than the list says, whose people would not
+ * be notified. */
 static int check_organization(struct cli *cli, const struct list_file *list, const json_t *options)
 {
 	static const char *const headings[] = {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The file of `quorate monitor add --list`. The coordinator parses it, and this prints how it was interpreted. */
+/* The file of `quorate monitor add --list`. The coordinator parses it, and this prints how it was
+ * interpreted. */
 #ifndef QUORATE_CLI_LIST_FILE_H
 #define QUORATE_CLI_LIST_FILE_H
 
@@ -10,10 +11,14 @@ struct list_file {
 	json_t *parsed;   /* owned; the response of parseList */
 };
 
-/* Reads PATH ("-": standard input), and prints its columns, skipped lines and errors. OPTIONS are the fields that
- * the command line sets. Returns an enum cli_exit; `parsed` has to be released in any case. */
+/*
+ * Reads PATH ("-": standard input), and prints its columns, skipped lines and errors. OPTIONS are
+ * the fields that the command line sets. Returns an enum cli_exit; `parsed` has to be released in
+ * any case.
+ */
 int list_file_read(struct cli *cli, const char *path, const json_t *options, struct list_file *out);
-/* Prints the line, the target and the columns' options of MONITOR, which was made from ITEM of LIST. */
+/* Prints the line, the target and the columns' options of MONITOR, which was made from ITEM of
+ * LIST. */
 void list_file_print_row(
 	struct cli *cli, const struct list_file *list, const json_t *item, const json_t *monitor);
 

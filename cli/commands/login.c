@@ -15,7 +15,8 @@
 
 #define API_KEY_SIZE 512
 
-/* Requests PATH with OPTIONS; returns 0 or -1. *OUT receives the client, which the caller closes. */
+/* Requests PATH with OPTIONS; returns 0 or -1. *OUT receives the client, which the caller
+ * closes. */
 static int try_request(struct cli *cli, const struct client_options *options, const char *path,
 	struct client **out)
 {
@@ -53,7 +54,8 @@ static int log_in(struct cli *cli, struct client_options *options)
 	return status;
 }
 
-/* Reads the key from standard input into KEY. Returns CLI_OK, or another status after printing an error. */
+/* Reads the key from standard input into KEY. Returns CLI_OK, or another status after printing an
+ * error. */
 static int read_key(struct cli *cli, char key[API_KEY_SIZE])
 {
 	ssize_t n = cli_read_secret(cli, "API key", key, API_KEY_SIZE - 1);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* quorate monitor check: the dashboard's "Check now". Unlike `quorate test`, it can open an alert. */
+/* quorate monitor check: the dashboard's "Check now". Unlike `quorate test`, it can open an
+ * alert. */
 #include "cli/commands/cli.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"

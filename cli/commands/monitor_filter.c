@@ -127,7 +127,8 @@ static int ask_for_yes(struct cli *cli, const json_t *items, const char *done)
 	return CLI_USAGE;
 }
 
-/* Adds STEP to the counter of the parent TEXT of M's organization in COUNTS, and returns the sum. */
+/* Adds STEP to the counter of the parent TEXT of M's organization in COUNTS, and returns the
+ * sum. */
 static json_int_t count_parent(json_t *counts, const json_t *m, const char *text, int step)
 {
 	const char *organization = value_text(m, "organization", "default");

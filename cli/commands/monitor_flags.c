@@ -253,7 +253,8 @@ void monitor_flags_note_scheme(struct cli *cli, const char *typed, const char *t
 			cli, "'%s' is checked without TLS; for TLS, begin it with https://", typed);
 }
 
-/* The URL that TYPED would mean as an operand, or else TYPED itself, which the decoder then validates. */
+/* The URL that TYPED would mean as an operand, or else TYPED itself, which the decoder then
+ * validates. */
 static json_t *url_of(struct cli *cli, const char *typed)
 {
 	if (url_has_scheme(typed))
@@ -361,8 +362,8 @@ int monitor_flags_check(struct cli *cli, const struct args *args, const json_t *
 			cli_usage(cli,
 				"the target cannot also be the name of its monitor; add --name NAME (name: %s)",
 				problems.item[i].message);
-		else if (strcmp(path, "target") != 0 ||
-			 strcmp(previous_path, "type") != 0) /* reports one mistake only once */
+		/* reports one mistake only once */
+		else if (strcmp(path, "target") != 0 || strcmp(previous_path, "type") != 0)
 			monitor_flags_print_problem(cli, args, path, problems.item[i].message);
 		previous_path = path;
 	}

@@ -11,8 +11,11 @@ struct setting {
 	const char *note; /* for a successful change; NULL: there is none */
 };
 
-/* The coordinator omits request.cookies where expect.follow and the headers imply it, even if the user has stated it. So a
- * change of those must not change it. MONITOR already has the changes; HAD_COOKIES and FOLLOWED describe it before. Returns a note, or NULL. */
+/*
+ * The coordinator omits request.cookies where expect.follow and the headers imply it, even if the
+ * user has stated it. So a change of those must not change it. MONITOR already has the changes;
+ * HAD_COOKIES and FOLLOWED describe it before. Returns a note, or NULL.
+ */
 static const char *preserve_cookie_setting(json_t *monitor, bool followed, bool had_cookies)
 {
 	if (!follow_is_on(monitor) || follow_keeps_cookies(monitor) == had_cookies)

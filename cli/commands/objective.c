@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* quorate objective: service level objectives, and what is left of their error budgets. Files for `apply` may have some, too. */
+/* quorate objective: service level objectives, and what is left of their error budgets. Files for
+ * `apply` may have some, too. */
 #include "cli/commands/change.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"

@@ -24,7 +24,8 @@ static void set_contacts(json_t *body, const struct args *args)
 	json_decref(contacts);
 }
 
-/* Parses NAME=NUMBER; without a number, the default quota applies again. The coordinator validates the name. */
+/* Parses NAME=NUMBER; without a number, the default quota applies again. The coordinator validates
+ * the name. */
 static int set_quota(struct cli *cli, json_t *body, const char *text)
 {
 	const char *equal = strchr(text, '=');

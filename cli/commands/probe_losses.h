@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Every command that removes probes names the monitors that depend on them. Older coordinators do not report these. */
+/* Every command that removes probes names the monitors that depend on them. Older coordinators do
+ * not report these. */
 #ifndef QUORATE_CLI_PROBE_LOSSES_H
 #define QUORATE_CLI_PROBE_LOSSES_H
 
@@ -7,7 +8,8 @@
 
 /* Prints the losses in OBJECT, a probe or an enrolment key. WHEN begins each sentence. */
 void probe_losses_note(struct cli *cli, const char *when, const json_t *object);
-/* Runs the current command, a plain DELETE. Its response has no body, so the losses are fetched from PATH first. Frees PATH. */
+/* Runs the current command, a plain DELETE. Its response has no body, so the losses are fetched
+ * from PATH first. Frees PATH. */
 int probe_losses_remove(struct cli *cli, char *path);
 
 #endif

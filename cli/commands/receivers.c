@@ -36,8 +36,8 @@ static size_t find(const json_t *list, const char *name)
 }
 
 /*
- * A copy of ITEM that replaces PRESENT (may be NULL). The coordinator keeps the overrides of a rota unless the rota lists exceptions,
- * so they are added to such a list.
+ * A copy of ITEM that replaces PRESENT (may be NULL). The coordinator keeps the overrides of a rota
+ * unless the rota lists exceptions, so they are added to such a list.
  */
 static json_t *with_overrides(const json_t *item, const json_t *present)
 {
@@ -63,7 +63,8 @@ void receivers_put(json_t *list, json_t *item)
 		json_array_append(list, item);
 }
 
-/* Replaces the receivers of DOCUMENT's organization. Returns the HTTP status, or -1 if there was no response. */
+/* Replaces the receivers of DOCUMENT's organization. Returns the HTTP status, or -1 if there was no
+ * response. */
 static int store(struct client *client, const json_t *document, json_t **reply)
 {
 	char *path = client_path("/api/v1/receivers/%s", value_text(document, "organization", ""));
@@ -109,8 +110,8 @@ json_t *receivers_list(const json_t *document, const char *noun)
 /* ---- one item */
 
 /*
- * The warnings of `quorate apply` about ROUTE, as a new object with "warnings". There are none if the
- * coordinator cannot apply routes; it reports any error when the route is stored.
+ * The warnings of `quorate apply` about ROUTE, as a new object with "warnings". There are none if
+ * the coordinator cannot apply routes; it reports any error when the route is stored.
  */
 static json_t *route_warnings(struct client *client, const json_t *document, const json_t *route)
 {
@@ -129,7 +130,8 @@ static json_t *route_warnings(struct client *client, const json_t *document, con
 	return json_pack("{s:o}", "warnings", warnings);
 }
 
-/* Adds ITEM to the list of the command's noun, or (ITEM NULL) removes the item that the operand names. */
+/* Adds ITEM to the list of the command's noun, or (ITEM NULL) removes the item that the operand
+ * names. */
 static int change(struct cli *cli, const struct args *args, json_t *item)
 {
 	const char *noun = cli->command->noun, *name = args->operand[0];
@@ -245,7 +247,8 @@ static int command_list(struct cli *cli, const struct args *args UNUSED)
 	return cli_show(cli, cli_list(cli, 0, "GET /receivers"), print_lists);
 }
 
-/* Adds the channels of coordinator.yml that the key may see to LIST. Returns -1 after printing an error. */
+/* Adds the channels of coordinator.yml that the key may see to LIST. Returns -1 after printing an
+ * error. */
 static int add_configured(struct client *client, json_t *list)
 {
 	json_t *response = NULL, *channel;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
-/* The channels, groups, routes and rotas of an organization, which the API reads and writes as one document. */
+/* The channels, groups, routes and rotas of an organization, which the API reads and writes as one
+ * document. */
 #ifndef QUORATE_CLI_RECEIVERS_H
 #define QUORATE_CLI_RECEIVERS_H
 
 #include "cli/commands/cli.h"
 
-/* Fetches the document of ORGANIZATION (NULL: that of the API key, else "default"). Returns a new reference, or NULL after printing an error. */
+/* Fetches the document of ORGANIZATION (NULL: that of the API key, else "default"). Returns a new
+ * reference, or NULL after printing an error. */
 json_t *receivers_fetch(struct client *client, const char *organization);
 /* The list of DOCUMENT that has the items of the kind NOUN, such as "route"; borrowed. */
 json_t *receivers_list(const json_t *document, const char *noun);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* quorate region status and quorate monitor regions: the figures that distinguish a fault of a region from one of a target. */
+/* quorate region status and quorate monitor regions: the figures that distinguish a fault of a
+ * region from one of a target. */
 #include "cli/commands/cli.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
@@ -133,7 +134,8 @@ static int command_monitor_regions(struct cli *cli, const struct args *args)
 		return CLI_USAGE;
 	if (from_wall_ms >= to_wall_ms)
 		return cli_usage(cli, "--from is not before --to");
-	/* Without --to, the period ends by the coordinator's clock, so that an outage can continue. */
+	/* Without --to, the period ends by the coordinator's clock, so that an outage can
+	 * continue. */
 	const char *end = args_has(args, "to") ? time_format(to_wall_ms, to) : NULL;
 	json_t *regions = cli_call(cli, NULL, "GET /monitors/%s/regions?from=%s&to=%s", name,
 		time_format(from_wall_ms, from), end);

@@ -212,7 +212,8 @@ static void note_history(
 			re->name, (long long)late, PLURAL_S(late), PLURAL(late, "is", "are"));
 }
 
-/* Sets the limits of alert.unusual. Prints a note if some results have none, because a rehearsal without alerts would then prove little. */
+/* Sets the limits of alert.unusual. Prints a note if some results have none, because a rehearsal
+ * without alerts would then prove little. */
 static bool set_limits(
 	struct rehearsal *re, struct played_votes *h, const struct id *id, const struct monitor *m)
 {
@@ -257,7 +258,8 @@ static int replay(struct rehearsal *re, const json_t *monitor, const struct moni
 	return is_complete ? CLI_OK : CLI_FAILED;
 }
 
-/* Fetches the monitor with all defaults except the certificate thresholds: explicit ones would not scale with the certificate's lifetime. */
+/* Fetches the monitor with all defaults except the certificate thresholds: explicit ones would not
+ * scale with the certificate's lifetime. */
 static json_t *get_with_defaults(struct rehearsal *re, const char *name)
 {
 	json_t *plain = cli_call(re->cli, NULL, "GET /monitors/%s?effective=false", name);

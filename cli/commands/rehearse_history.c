@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The failure domain is of the level that MONITOR uses. PROBE is NULL if it is not registered any more. */
+/* The failure domain is of the level that MONITOR uses. PROBE is NULL if it is not registered any
+ * more. */
 static void describe(struct played_probe *p, const json_t *monitor, const json_t *probe)
 {
 	const char *level = value_text(monitor, "domain", "region");

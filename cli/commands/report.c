@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* quorate report: availability in a period according to the ledger, and the periods that are excluded. */
+/* quorate report: availability in a period according to the ledger, and the periods that are
+ * excluded. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/csv.h"
@@ -110,7 +111,8 @@ static void print_table(struct cli *cli, const json_t *list)
 	seal_print_corrections(cli, list);
 }
 
-/* The option NAME, with a duration before now as a time. The coordinator reads dates, since it knows the time zone. */
+/* The option NAME, with a duration before now as a time. The coordinator reads dates, since it
+ * knows the time zone. */
 static const char *period_bound(const struct args *args, const char *name, char out[TIME_TEXT_SIZE])
 {
 	const char *text = args_value(args, name);

@@ -88,7 +88,8 @@ static int command_route_explain(struct cli *cli, const struct args *args)
 
 #define SHIFTS_MAX "100"
 
-/* Like cli_call(). The first "%s" of REQUEST is the rota that the arguments name; A and B may follow. */
+/* Like cli_call(). The first "%s" of REQUEST is the rota that the arguments name; A and B may
+ * follow. */
 static json_t *call_rota(
 	struct cli *cli, json_t *body, const char *request, const char *a, const char *b)
 {
@@ -159,7 +160,8 @@ static int command_rota_take(struct cli *cli, const struct args *args)
 	return confirm(cli, rota, "", args->operand[1], "takes over");
 }
 
-/* The overrides of ROTA that have not ended and have WHICH as their person or id; a new reference. */
+/* The overrides of ROTA that have not ended and have WHICH as their person or id; a new
+ * reference. */
 static json_t *find_overrides(const json_t *rota, const char *which, int64_t now_wall_ms)
 {
 	json_t *out = json_array(), *one;
@@ -206,7 +208,8 @@ static int command_rota_cancel(struct cli *cli, const struct args *args)
 
 	if (!rota)
 		return CLI_FAILED;
-	/* The coordinator's time is rounded down to the second, and an override that was just cancelled has ended since. */
+	/* The coordinator's time is rounded down to the second, and an override that was just
+	 * cancelled has ended since. */
 	found = find_overrides(rota, which, client_wall_ms(cli->client) + 999);
 	if (json_array_size(found) == 1) {
 		status = cancel(cli, json_array_get(found, 0));

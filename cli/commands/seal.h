@@ -7,7 +7,8 @@
 
 extern const struct command seal_commands[];
 
-/* Prints, below the table of the report LIST, which organizations have sealed the month, and the corrections. */
+/* Prints, below the table of the report LIST, which organizations have sealed the month, and the
+ * corrections. */
 void seal_print_corrections(struct cli *cli, const json_t *list);
 /* For a format without room for corrections: notes on standard error that LIST has some. */
 void seal_note_corrections(struct cli *cli, const json_t *list);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* quorate secret: named values for the credentials of monitors and channels. A value is read from standard
- * input, never from the command line, and is not shown again. */
+/* quorate secret: named values for the credentials of monitors and channels. A value is read from
+ * standard input, never from the command line, and is not shown again. */
 #include "cli/commands/cli.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
@@ -14,7 +14,8 @@
 
 #define ROOM INPUT_ROOM(SECRET_VALUE_MAX_BYTES)
 
-/* Reads the value without the line break at its end. Returns {"value": …}, or NULL after printing an error. */
+/* Reads the value without the line break at its end. Returns {"value": …}, or NULL after printing
+ * an error. */
 static json_t *read_value(struct cli *cli, const char *name)
 {
 	char text[ROOM], *prompt = mem_printf("Value of %s", name);

@@ -34,7 +34,8 @@ static int check_machine(struct cli *cli)
 	return CLI_OK;
 }
 
-/* With this file, a coordinator whose state directory is not mounted does not start as a new installation. */
+/* With this file, a coordinator whose state directory is not mounted does not start as a new
+ * installation. */
 static int pin_installation(struct cli *cli)
 {
 	json_t *status = cli_call(cli, NULL, "GET /status");
@@ -51,7 +52,8 @@ static int pin_installation(struct cli *cli)
 	return result;
 }
 
-/* Cron schedules, rotas and reports would otherwise be in UTC, while the user reads local times in crontabs and messages. */
+/* Cron schedules, rotas and reports would otherwise be in UTC, while the user reads local times in
+ * crontabs and messages. */
 static void adopt_time_zone(struct cli *cli)
 {
 	char path[PATH_MAX] = "";

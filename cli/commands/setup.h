@@ -60,9 +60,11 @@ int setup_install(struct cli *cli);
 
 /* ---- setup_door.c */
 
-/* Configures the door, and wake_after if the installation is new. Makes sure that the coordinator runs, and connects CLI to it. ADDRESS is
- * HOST[:PORT] or NULL. *LOCAL, which the caller frees, is the address of the door for the probe of
- * this machine; NULL: the same as for other probes. */
+/*
+ * Configures the door, and wake_after if the installation is new. Makes sure that the coordinator
+ * runs, and connects CLI to it. ADDRESS is HOST[:PORT] or NULL. *LOCAL, which the caller frees, is
+ * the address of the door for the probe of this machine; NULL: the same as for other probes.
+ */
 int setup_coordinator(struct cli *cli, const char *address, char **local);
 /* Whether the coordinator of CLIENT (may be NULL) has neither monitors nor probes. */
 bool setup_is_unused(struct client *client);

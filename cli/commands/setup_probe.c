@@ -15,10 +15,11 @@
 
 #define UNIT           "quorate-probe"
 #define DEFAULT_REGION "local"
-#define RESTORED       "/etc/quorate/probe.restored" /* written by coordinator/backup/local_probe.c */
-#define POLL_MS        200
-#define POLLS_MAX      300
-#define POLLS_SHORT    25 /* until setup looks for the reason why the probe does not vote */
+/* written by coordinator/backup/local_probe.c */
+#define RESTORED    "/etc/quorate/probe.restored"
+#define POLL_MS     200
+#define POLLS_MAX   300
+#define POLLS_SHORT 25 /* until setup looks for the reason why the probe does not vote */
 
 struct local_probe {
 	json_t *conf;     /* probe.yml */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The edits rely on the usual ways to write YAML. Any other way is detected by parsing the result. */
+/* The edits rely on the usual ways to write YAML. Any other way is detected by parsing the
+ * result. */
 #include "cli/commands/setup.h"
 
 #include "proto/base/dump.h"

@@ -19,7 +19,8 @@ static int report_write_error(FILE *err, const char *path)
 	return -1;
 }
 
-/* Whether NAME is that of an incident's file, or of a further part of the history. Other files are not ours. */
+/* Whether NAME is that of an incident's file, or of a further part of the history. Other files are
+ * not ours. */
 static bool is_notice_file(const char *name)
 {
 	int end = 0;
@@ -80,8 +81,8 @@ int site_write(const char *folder, const json_t *files, FILE *err)
 		return report_write_error(err, folder);
 	json_object_foreach ((json_t *)(uintptr_t)files, name, text) {
 		char *path = mem_printf("%s/%s", folder, name);
-		if (strchr(name, '/') ||
-			!json_is_string(text)) /* a real coordinator never sends this */
+		/* A real coordinator never sends this. */
+		if (strchr(name, '/') || !json_is_string(text))
 			rc = (errno = EINVAL, report_write_error(err, path));
 		else if (file_replace_text(path, json_string_value(text), 0666, 0) == -1)
 			rc = report_write_error(err, path);
@@ -114,7 +115,8 @@ int site_remove(const char *folder, const json_t *files, FILE *err)
 
 /* ---- old files */
 
-/* Replaces PLAIN with STALE in the file, whose style sheet defines the class `stale`. Returns 1 if it did. */
+/* Replaces PLAIN with STALE in the file, whose style sheet defines the class `stale`. Returns 1 if
+ * it did. */
 static int mark(const char *path, const char *plain, const char *stale)
 {
 	char *text = file_read_text(path, 0, FILE_MAX_BYTES),

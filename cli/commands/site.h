@@ -20,7 +20,8 @@ MUST_CHECK int site_write(const char *folder, const json_t *files, FILE *err);
 int site_mark_stale(const char *folder, int64_t age_ms, int64_t now_wall_ms);
 /* Whether a page was exported to FOLDER. */
 bool site_exists(const char *folder);
-/* Removes the files with the names in FILES from FOLDER, and FOLDER if it is empty then. Returns 0, or -1 after printing an error. */
+/* Removes the files with the names in FILES from FOLDER, and FOLDER if it is empty then. Returns 0,
+ * or -1 after printing an error. */
 int site_remove(const char *folder, const json_t *files, FILE *err);
 
 #endif

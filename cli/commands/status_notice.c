@@ -14,7 +14,8 @@ static bool is_named(const json_t *notice, const char *text)
 	       text_same(value_text(notice, "id", NULL), text);
 }
 
-/* The notice of PAGE whose id is TEXT, or the newest with this title; borrowed. NULL: there is none. *N gets how many match. */
+/* The notice of PAGE whose id is TEXT, or the newest with this title; borrowed. NULL: there is
+ * none. *N gets how many match. */
 static const json_t *find_notice(const json_t *page, const char *text, size_t *n)
 {
 	const json_t *notice, *found = NULL;
@@ -29,7 +30,8 @@ static const json_t *find_notice(const json_t *page, const char *text, size_t *n
 	return found;
 }
 
-/* The notice that the two operands name, a new reference; NULL after printing an error. NEWEST: a title may be ambiguous. */
+/* The notice that the two operands name, a new reference; NULL after printing an error. NEWEST: a
+ * title may be ambiguous. */
 static json_t *fetch_notice(struct cli *cli, const struct args *args, bool newest)
 {
 	json_t *page = cli_call(cli, NULL, "GET /status-pages/%s", args->operand[0]);

@@ -75,7 +75,8 @@ static int add_component(struct cli *cli, json_t *list, const char *text)
 
 /* ---- settings */
 
-/* Sets MEMBER of BODY to the image in the file that OPTION names. Returns -1 after printing why it is not accepted. */
+/* Sets MEMBER of BODY to the image in the file that OPTION names. Returns -1 after printing why it
+ * is not accepted. */
 static int set_image(struct cli *cli, json_t *body, const char *member, const char *option)
 {
 	char text[BASE64_SIZE(LOGO_MAX_BYTES)];
@@ -138,7 +139,8 @@ static void set_origins(struct cli *cli, json_t *body)
 	}
 }
 
-/* Replaces the groups of COMPONENTS, if --group is given. Returns -1 after printing what is accepted. */
+/* Replaces the groups of COMPONENTS, if --group is given. Returns -1 after printing what is
+ * accepted. */
 static int set_groups(struct cli *cli, json_t *components)
 {
 	const char *text;
@@ -332,7 +334,8 @@ static int with_files(struct cli *cli, const char *name, const char *folder,
 	return rc;
 }
 
-/* A private page must not be found by chance, so it is exported only when it is named. A copy from the time when it was public is removed. */
+/* A private page must not be found by chance, so it is exported only when it is named. A copy from
+ * the time when it was public is removed. */
 static int export_all(struct cli *cli, const char *folder)
 {
 	json_t *list = cli_list(cli, 0, "GET /status-pages"), *page;
@@ -352,7 +355,8 @@ static int export_all(struct cli *cli, const char *folder)
 	return rc;
 }
 
-/* Marks earlier exports as stale, so that they do not stay green: one page in FOLDER, or several below it. */
+/* Marks earlier exports as stale, so that they do not stay green: one page in FOLDER, or several
+ * below it. */
 static void mark_exports_stale(struct cli *cli, const char *folder)
 {
 	int64_t now_wall_ms = clock_wall_ms();

@@ -57,7 +57,8 @@ static bool is_before_0_3(const char *software)
 	return strncmp(version, "0.1.", 4) == 0 || strncmp(version, "0.2.", 4) == 0;
 }
 
-/* Before 0.3.0, a coordinator rejects expect.allow_downgrade of an HTTP check, and a probe does not vote with it. */
+/* Before 0.3.0, a coordinator rejects expect.allow_downgrade of an HTTP check, and a probe does not
+ * vote with it. */
 static bool supports_downgrade(struct client *client, const json_t *status)
 {
 	json_t *probes = try_get(client, "/api/v1/probes"), *probe;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* --watch: repeats a command that lists something, and prints its output whenever it has changed. */
+/* --watch: repeats a command that lists something, and prints its output whenever it has
+ * changed. */
 #include "cli/commands/cli.h"
 #include "proto/base/mem.h"
 #include "proto/base/terminal.h"

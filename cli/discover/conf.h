@@ -29,8 +29,8 @@ struct discover_source {
 };
 
 struct discover_conf {
-	char *url, *key_file, *pin,
-		*ca;         /* of the coordinator, as on the command line; may be NULL */
+	/* Of the coordinator, as on the command line; may be NULL. */
+	char *url, *key_file, *pin, *ca;
 	struct list sources; /* of struct discover_source */
 };
 extern const struct schema discover_conf_schema;

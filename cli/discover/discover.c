@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * quorate discover: reads sources of targets, such as the files of Prometheus, and keeps a monitor for
- * each target. It runs once, or continuously as a service.
+ * quorate discover: reads sources of targets, such as the files of Prometheus, and keeps a monitor
+ * for each target. It runs once, or continuously as a service.
  */
 #include "cli/discover/discover.h"
 

@@ -79,7 +79,8 @@ struct scan {
 	struct scan_counts *counts;
 	char name[64]; /* "discover/NAME" */
 	bool again;    /* the source is unchanged since the last scan, so rejections repeat */
-	bool backoff; /* too early to retry rejected items, so monitors are only paused and resumed */
+	/* too early to retry rejected items, so monitors are only paused and resumed */
+	bool backoff;
 	bool mostly_rejected; /* nearly everything was rejected, so an early retry is useless */
 	struct made_monitors made;
 	struct wanted_monitor *wanted; /* one for each of `made` */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Sends the monitors of a source to the coordinator: in parts, and only those that are new or have changed. */
+/* Sends the monitors of a source to the coordinator: in parts, and only those that are new or have
+ * changed. */
 #include "cli/discover/discover.h"
 
 #include "proto/base/dump.h"
@@ -61,7 +62,8 @@ static void count_item(struct scan *scan, const json_t *item)
 	}
 }
 
-/* Removes the monitors that the coordinator has rejected from PART. Returns false if the errors name no monitor. */
+/* Removes the monitors that the coordinator has rejected from PART. Returns false if the errors
+ * name no monitor. */
 static bool drop_rejected(struct scan *scan, json_t *part, const json_t *response)
 {
 	const json_t *errors = value_at(response, "errors"), *error;
@@ -83,7 +85,8 @@ static bool drop_rejected(struct scan *scan, json_t *part, const json_t *respons
 	return json_array_size(part) < before;
 }
 
-/* Applies PART. Rejected monitors are left out, so that one invalid target does not block the others. */
+/* Applies PART. Rejected monitors are left out, so that one invalid target does not block the
+ * others. */
 static int apply_part(struct scan *scan, json_t *part, char why[DISCOVER_WHY_SIZE])
 {
 	json_t *body = json_pack("{s:O, s:s, s:b, s:b}", "monitors", part, "source", scan->name,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Reports the outcome of a scan: as messages with --once, and otherwise in the log of the service. */
+/* Reports the outcome of a scan: as messages with --once, and otherwise in the log of the
+ * service. */
 #include "cli/discover/discover.h"
 
 #include "proto/base/clock.h"

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * Synchronizes one source: reads its targets, compares their monitors with those of the coordinator,
- * and carries out the difference. The monitors of a source have the source "discover/NAME"; the
- * coordinator refuses to change any others.
+ * Synchronizes one source: reads its targets, compares their monitors with those of the
+ * coordinator, and carries out the difference. The monitors of a source have the source
+ * "discover/NAME"; the coordinator refuses to change any others.
  *
- * A pause with the reason of gone_reason() records since when a target is missing. A pause with another reason was set by somebody else, and stays.
+ * A pause with the reason of gone_reason() records since when a target is missing. A pause with
+ * another reason was set by somebody else, and stays.
  */
 #include "cli/discover/discover.h"
 
@@ -89,13 +90,15 @@ static int send_step(struct scan *scan, const struct known_monitor *known, json_
 			       ? json_pack("{s:s}", "reason", gone_reason(scan, reason))
 			       : NULL;
 
-	/* A coordinator up to 0.3.0 would replace the other pause, which has no end. It rejects this field. */
+	/* A coordinator up to 0.3.0 would replace the other pause, which has no end. It rejects
+	 * this field. */
 	if (known->step == STEP_PAUSE && known->held)
 		json_object_set_new(body, "keep_longer", json_true());
 	int status = discover_client_request(
 		scan->options->api, requests[known->step].method, path, body, response, why);
 
-	/* A coordinator up to 0.3.0 rejects the body. Its monitors have one pause, which is ours. */
+	/* A coordinator up to 0.3.0 rejects the body. Its monitors have one pause, which is
+	 * ours. */
 	if (status == 400 && known->step == STEP_RESUME) {
 		json_decref(*response);
 		status = discover_client_request(
@@ -106,7 +109,8 @@ static int send_step(struct scan *scan, const struct known_monitor *known, json_
 	return status;
 }
 
-/* A response with `warnings` and `children`. Errors are left to the removal; a coordinator up to 0.3.0 lacks the route. */
+/* A response with `warnings` and `children`. Errors are left to the removal; a coordinator up to
+ * 0.3.0 lacks the route. */
 static json_t *read_removal_warnings(struct scan *scan, const struct known_monitor *known)
 {
 	char *path = mem_printf("/api/v1/monitors/%s/removal-warnings", known->id),
@@ -118,7 +122,8 @@ static json_t *read_removal_warnings(struct scan *scan, const struct known_monit
 	return response;
 }
 
-/* Returns the status that send_step() would return, with a RESPONSE of the same form. A parent is removed only after its children. */
+/* Returns the status that send_step() would return, with a RESPONSE of the same form. A parent is
+ * removed only after its children. */
 static int simulate_step(
 	struct scan *scan, const struct known_monitor *known, json_t *warnings, json_t **response)
 {
@@ -140,7 +145,8 @@ static int simulate_step(
 
 enum outcome { DONE, SKIPPED, REJECTED, FAILED };
 
-/* Runs the step of one monitor. It is no error if somebody has removed the monitor meanwhile. WHY is set unless the outcome is DONE. */
+/* Runs the step of one monitor. It is no error if somebody has removed the monitor meanwhile. WHY
+ * is set unless the outcome is DONE. */
 static enum outcome run_step(struct scan *scan, const struct known_monitor *known, const char *mark,
 	char why[DISCOVER_WHY_SIZE])
 {
@@ -168,8 +174,8 @@ static enum outcome run_step(struct scan *scan, const struct known_monitor *know
 }
 
 /*
- * A rejected monitor does not keep the others from their steps. A parent can be removed once its children are, so the rejected ones are
- * tried again for as long as others succeed.
+ * A rejected monitor does not keep the others from their steps. A parent can be removed once its
+ * children are, so the rejected ones are tried again for as long as others succeed.
  */
 static int run_steps(struct scan *scan, enum discover_step step, int *count, const char *mark,
 	char why[DISCOVER_WHY_SIZE])
@@ -253,7 +259,8 @@ static int compare(struct scan *scan, const struct texts *texts, char why[DISCOV
 	scan->list = discover_client_monitors(scan->options->api, scan->name, why);
 	if (!scan->list)
 		return -1;
-	/* The coordinator recorded when targets disappeared, so their age is measured with its clock. */
+	/* The coordinator recorded when targets disappeared, so their age is measured with its
+	 * clock. */
 	scan->now_wall_ms = client_wall_ms(scan->options->api->client);
 	if (scan->now_wall_ms == -1)
 		scan->now_wall_ms = clock_wall_ms();
@@ -261,7 +268,8 @@ static int compare(struct scan *scan, const struct texts *texts, char why[DISCOV
 	return plan_changes(scan, why) == -1 ? -1 : change_all(scan, why);
 }
 
-/* Compares also if the source is unchanged: anybody can resume or remove a monitor, and removals become due. */
+/* Compares also if the source is unchanged: anybody can resume or remove a monitor, and removals
+ * become due. */
 static int compare_and_note(
 	struct scan *scan, const struct texts *texts, char why[DISCOVER_WHY_SIZE])
 {
@@ -277,7 +285,8 @@ static int compare_and_note(
 	scan->again = digest == s->digest;
 	scan->backoff = scan->again && now_ms < s->retry_rejected_at_ms;
 	result = compare(scan, texts, why);
-	/* Rejected items will be rejected in the next scan too; any other failure may be over by then. */
+	/* Rejected items will be rejected in the next scan too; any other failure may be over by
+	 * then. */
 	s->digest = result == 0 || scan->mostly_rejected ? digest : 0;
 	if (!scan->backoff)
 		s->retry_rejected_at_ms =

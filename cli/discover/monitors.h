@@ -11,7 +11,8 @@
 
 struct made_monitor {
 	json_t *monitor; /* owned; with name and external_id */
-	/* Whether the monitor passes validation. An invalid one is not sent, but its target counts as present. */
+	/* Whether the monitor passes validation. An invalid one is not sent, but its target counts
+	 * as present. */
 	bool valid;
 };
 struct made_monitors {

@@ -23,7 +23,8 @@ enum discover_step {
 /* A monitor that exists on the coordinator. The strings are borrowed. */
 struct known_monitor {
 	const char *id, *name, *external_id; /* external_id is NULL if someone has removed it */
-	int64_t gone_wall_ms; /* when it was paused because its target disappeared; UNSET: it was not */
+	/* When it was paused because its target disappeared; UNSET: it was not. */
+	int64_t gone_wall_ms;
 	bool held; /* someone else has paused it indefinitely, which postpones its removal */
 	bool held_for_now; /* someone else has paused it until a set time */
 	bool moved;  /* the targets belong to another organization now, so this one has none */
@@ -34,7 +35,8 @@ struct known_monitor {
 /* The monitor that should exist for a target. */
 struct wanted_monitor {
 	const char *name, *external_id;
-	/* The existing monitor that it corresponds to, perhaps under another external_id; NULL: it is new. */
+	/* The existing monitor that it corresponds to, perhaps under another external_id; NULL: it
+	 * is new. */
 	const struct known_monitor *known;
 };
 
@@ -56,8 +58,11 @@ struct plan_loss {
  */
 void plan_match(struct known_monitor *known, size_t n_known, struct wanted_monitor *wanted,
 	size_t n_wanted);
-/* Sets the step of each known monitor, after plan_match(). Held monitors may have been retired one by one, long ago. So if the loss
- * is too large only with them, they get no pause, and all other steps are taken. */
+/*
+ * Sets the step of each known monitor, after plan_match(). Held monitors may have been retired one
+ * by one, long ago. So if the loss is too large only with them, they get no pause, and all other
+ * steps are taken.
+ */
 struct plan_loss plan_steps(struct known_monitor *known, size_t n, const struct plan_limits *limits,
 	int64_t now_wall_ms);
 

@@ -14,7 +14,8 @@ struct reader_cache {
 };
 void reader_cache_clear(struct reader_cache *memory);
 
-/* Reads SOURCE into OUT, which is empty. Returns 0, or -1 and WHY. OUT must be cleared in both cases. */
+/* Reads SOURCE into OUT, which is empty. Returns 0, or -1 and WHY. OUT must be cleared in both
+ * cases. */
 MUST_CHECK int reader_read(const struct discover_source *source, struct reader_cache *memory,
 	struct texts *out, char why[DISCOVER_WHY_SIZE]);
 

@@ -88,7 +88,8 @@ static int add_target(struct targets *targets, const json_t *address, const json
 	return 0;
 }
 
-/* A value may be a number, as in YAML people write port: 443. null means that there is no such label. */
+/* A value may be a number, as in YAML people write port: 443. null means that there is no such
+ * label. */
 static int check_labels(const json_t *labels, const struct place *at, const char *path)
 {
 	const char *name;

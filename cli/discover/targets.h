@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The documents of a source and the targets in them, in the format of Prometheus's file_sd: a list of
- * groups {"targets": ["HOST:PORT", …], "labels": {"NAME": "VALUE", …}}, as JSON or YAML.
+ * The documents of a source and the targets in them, in the format of Prometheus's file_sd: a list
+ * of groups {"targets": ["HOST:PORT", …], "labels": {"NAME": "VALUE", …}}, as JSON or YAML.
  */
 #ifndef QUORATE_DISCOVER_TARGETS_H
 #define QUORATE_DISCOVER_TARGETS_H
@@ -40,8 +40,8 @@ struct targets {
 	size_t n, room, max;
 	json_t *documents;
 };
-/* Finds the targets of TEXTS, at most MAX. Returns -1 and WHY if a document is invalid or there are too
- * many. OUT must be cleared in both cases. */
+/* Finds the targets of TEXTS, at most MAX. Returns -1 and WHY if a document is invalid or there are
+ * too many. OUT must be cleared in both cases. */
 MUST_CHECK int targets_parse(
 	const struct texts *texts, size_t max, struct targets *out, char why[DISCOVER_WHY_SIZE]);
 void targets_clear(struct targets *targets);

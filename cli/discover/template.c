@@ -233,7 +233,8 @@ static bool is_about_name(const struct problem *problem)
 	       strncmp(problem->message, "not an option", 13) == 0;
 }
 
-/* Reports the problems of the monitor for a sample target, except in values that come from the target. */
+/* Reports the problems of the monitor for a sample target, except in values that come from the
+ * target. */
 static void check_monitor(const json_t *template, const struct discovered_target *sample,
 	const char *path, struct problems *problems)
 {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The history of a test that --wait repeats: the attempts that did not pass, and the passes since then. */
+/* The history of a test that --wait repeats: the attempts that did not pass, and the passes since
+ * then. */
 #include "cli/gate/gate.h"
 
 #include "proto/base/mem.h"

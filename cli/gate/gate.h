@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * quorate test: checks monitors once from every region, as a gate in a pipeline. select.c selects the monitors, run.c schedules
- * their trials, judge.c decides each outcome, and junit.c writes the report. A test is undetermined until votes decide it.
+ * quorate test: checks monitors once from every region, as a gate in a pipeline. select.c selects
+ * the monitors, run.c schedules their trials, judge.c decides each outcome, and junit.c writes the
+ * report. A test is undetermined until votes decide it.
  */
 #ifndef QUORATE_CLI_GATE_H
 #define QUORATE_CLI_GATE_H
@@ -63,7 +64,8 @@ char *gate_describe_value(const json_t *vote);
 void gate_count(const struct gate *gate, size_t count[OUTCOME_COUNT]);
 
 /* ---- attempts.c */
-/* After a failure, a test needs this many passes in a row. Otherwise repeating it would pass a target that fails at random. */
+/* After a failure, a test needs this many passes in a row. Otherwise repeating it would pass a
+ * target that fails at random. */
 #define GATE_PASSES 5
 /* Records an attempt, whose outcome and summary are in TEST. Returns true for a pass that
  * further passes must confirm; the test then stays failed. */

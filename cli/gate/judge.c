@@ -67,7 +67,8 @@ static struct votes count_votes(const json_t *trial)
 	return n;
 }
 
-/* Unlike the state of a monitor, a test is not up if its silent regions could complete a quorum for down. */
+/* Unlike the state of a monitor, a test is not up if its silent regions could complete a quorum for
+ * down. */
 static enum outcome quorum_outcome(const struct votes *n, const json_t *trial)
 {
 	int64_t down = value_int(trial, "quorum.down", 1), up = value_int(trial, "quorum.up", 1);

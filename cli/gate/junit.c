@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The report in JUnit's XML format. A failed test is a <failure>, and an undetermined one an <error>. An error of the whole run is
- * a test case of its own, because CI systems show a report without cases as a success.
+ * The report in JUnit's XML format. A failed test is a <failure>, and an undetermined one an
+ * <error>. An error of the whole run is a test case of its own, because CI systems show a report
+ * without cases as a success.
  */
 #include "cli/gate/gate.h"
 
@@ -16,7 +17,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Prints TEXT for an attribute or an element. XML 1.0 cannot represent most control characters, U+FFFE and U+FFFF. */
+/* Prints TEXT for an attribute or an element. XML 1.0 cannot represent most control characters,
+ * U+FFFE and U+FFFF. */
 static void print_text(FILE *out, const char *text)
 {
 	while (*text) {

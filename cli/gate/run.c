@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Runs the trials, a few at a time, and repeats those that have not passed until --wait has elapsed. */
+/* Runs the trials, a few at a time, and repeats those that have not passed until --wait has
+ * elapsed. */
 #include "cli/gate/gate.h"
 
 #include "cli/client/pool.h"
@@ -16,7 +17,8 @@
 #define CONFIRM_MS   (2 * SECOND_MS) /* between the passes that follow a failure */
 /* The longest trial is that of a browser that has to wait for its turn. */
 #define REQUEST_MS (TIMEOUT_MAX_MS + BROWSER_DELAY_MAX_MS + 20 * SECOND_MS)
-/* A busy coordinator is retried for this long, even without --wait: the trials of other users have ended by then. */
+/* A busy coordinator is retried for this long, even without --wait: the trials of other users have
+ * ended by then. */
 #define BUSY_MS (2 * REQUEST_MS)
 
 struct job {
@@ -34,7 +36,8 @@ struct run {
 	struct job *job;
 	size_t first; /* the jobs before this one are done and printed */
 	int running;
-	bool browser_running; /* a probe runs one browser at a time, so a second trial would only wait there */
+	/* A probe runs one browser at a time, so a second trial would only wait there. */
+	bool browser_running;
 	bool has_noted_limit;
 	int64_t deadline_at_ms;
 	int64_t accepted_at_ms; /* when the coordinator last was not busy */
@@ -81,7 +84,8 @@ static void set_error(struct gate_test *test, const char *error)
 	test->trial = NULL;
 }
 
-/* Without a coordinator, each remaining test would wait for its own timeout. Earlier outcomes stay. */
+/* Without a coordinator, each remaining test would wait for its own timeout. Earlier outcomes
+ * stay. */
 static void give_up(struct run *run, const char *error)
 {
 	for (struct job *j = run->job + run->first; j < run->job + run->gate->n; j++) {
@@ -137,7 +141,8 @@ static void end_attempt(struct run *run, struct job *j, const struct pool_respon
 	int64_t now_ms = clock_now_ms(), left_ms = run->deadline_at_ms - now_ms;
 	char *before = mem_strdup(test->summary);
 	bool again = evaluate_response(run, j, r) && left_ms > 0;
-	/* A series of passes may end after the deadline, so a target that recovers just in time passes. */
+	/* A series of passes may end after the deadline, so a target that recovers just in time
+	 * passes. */
 	bool confirms = gate_add_attempt(test);
 
 	again |= confirms;

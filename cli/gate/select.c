@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Makes a test of each monitor that the command line selects: those in files, or registered ones. */
+/* Makes a test of each monitor that the command line selects: those in files, or registered
+ * ones. */
 #include "cli/gate/gate.h"
 
 #include "proto/base/mem.h"
@@ -45,8 +46,8 @@ static void add_test(struct gate *gate, const json_t *monitor, char *path, json_
 
 /* ---- files */
 
-/* The monitors of FILES without their relations to others. Each is tried alone, so its parents may be missing, and a new name
- * for its external_id would be rejected because of its dependents. */
+/* The monitors of FILES without their relations to others. Each is tried alone, so its parents may
+ * be missing, and a new name for its external_id would be rejected because of its dependents. */
 static json_t *standalone_monitors(const struct files *files)
 {
 	json_t *monitors = json_deep_copy(files_monitors(files)), *monitor;
@@ -65,7 +66,8 @@ static int reject_files(struct cli *cli, struct files *files)
 	return cli_usage(cli, "nothing was tested");
 }
 
-/* A dry run finds the mistakes that only the coordinator can know, such as a missing secret, before any check runs. */
+/* A dry run finds the mistakes that only the coordinator can know, such as a missing secret, before
+ * any check runs. */
 static int validate(struct cli *cli, struct files *files, json_t *monitors)
 {
 	json_t *body = json_pack("{s:O, s:b}", "monitors", monitors, "dry_run", true);

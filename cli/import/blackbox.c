@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * blackbox_exporter: its modules say how something is checked, and the configuration of Prometheus
- * says what. Targets may also be in files of Prometheus's file_sd_configs. As in Prometheus, each target
- * starts as a set of labels, and after relabeling these say what the exporter is asked to check.
+ * says what. Targets may also be in files of Prometheus's file_sd_configs. As in Prometheus, each
+ * target starts as a set of labels, and after relabeling these say what the exporter is asked to
+ * check.
  */
 #include "cli/import/blackbox_internal.h"
 
@@ -20,7 +21,8 @@ struct scrape_job {
 	const json_t *config; /* NULL: targets without a configuration of Prometheus */
 	const char *name, *interval, *timeout;
 	const char *module;
-	bool further; /* `module` is not the first of params.module, which alone the exporter uses */
+	/* `module` is not the first of params.module, which alone the exporter uses */
+	bool further;
 };
 
 /* Also notes that the module is used. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The prober dns of blackbox_exporter, whose target is the name server. Its regular expressions see a
- * record as a line of a zone file, with tabs between name, TTL, class, type and data. Those of a check see
- * the data only, without the dot at the end of a name and without quotes.
+ * The prober dns of blackbox_exporter, whose target is the name server. Its regular expressions see
+ * a record as a line of a zone file, with tabs between name, TTL, class, type and data. Those of a
+ * check see the data only, without the dot at the end of a name and without quotes.
  */
 #include "cli/import/blackbox_internal.h"
 

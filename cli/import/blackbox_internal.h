@@ -20,7 +20,8 @@ void blackbox_family(struct import *im, const char *field, const json_t *value);
 #define BLACKBOX_OWN_FILE "it names a file on the exporter's machine"
 /* Sends the texts of the list VALUES as one header. */
 void blackbox_header(struct import *im, const char *field, const char *name, const json_t *values);
-/* Translates REGEX from Go's syntax to PCRE2; a new reference. WHOLE: it searches a text of many lines. */
+/* Translates REGEX from Go's syntax to PCRE2; a new reference. WHOLE: it searches a text of many
+ * lines. */
 json_t *blackbox_regex(struct import *im, const char *field, const char *regex, bool whole);
 
 /* ---- blackbox_http.c and blackbox_dns.c: OPTIONS are those of the prober in the module */

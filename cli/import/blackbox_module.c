@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * A module of blackbox_exporter. The exporter only measures, and the rules of Prometheus decide what
- * is an alert. Here a check that the exporter would call failed is a vote for "down".
+ * A module of blackbox_exporter. The exporter only measures, and the rules of Prometheus decide
+ * what is an alert. Here a check that the exporter would call failed is a vote for "down".
  */
 #include "cli/import/blackbox_internal.h"
 
@@ -31,8 +31,8 @@ json_t *blackbox_regex(struct import *im, const char *field, const char *regex, 
 	for (const char *c = regex; *c; c++) {
 		if (strncmp(c, "(?", 2) == 0 && memchr(c, 'm', 2 + strspn(c + 2, "imsU")))
 			whole = false;
-		if (*c == '$' && whole &&
-			!in_class) { /* that of PCRE2 also matches before a last newline */
+		/* That of PCRE2 also matches before a last newline. */
+		if (*c == '$' && whole && !in_class) {
 			to = stpcpy(to, "\\z");
 			continue;
 		}
@@ -78,8 +78,8 @@ static void convert_min_version(struct import *im, const char *field, const json
 					  : json_sprintf("TLSv1.%c", version[4]));
 }
 
-/* It limits what the exporter offers. As expect.tls_version.max it would fail a server that also has a
- * newer version. */
+/* It limits what the exporter offers. As expect.tls_version.max it would fail a server that also
+ * has a newer version. */
 static void convert_max_version(struct import *im, const char *field, const json_t *value)
 {
 	if (strcmp(value_text(value, "", ""), "TLS13") == 0)
@@ -146,9 +146,11 @@ static void prefer_ipv4(struct import *im, const char *field)
 		"only IPv4 is checked. For a name that has only IPv6 addresses, remove this line");
 }
 
-/* The exporter checks one address. It takes the other family only if the name has no address of the
- * preferred one, not after a failure. Nearly every name has an IPv4 address, but many lack one of IPv6,
- * the exporter's default. */
+/*
+ * The exporter checks one address. It takes the other family only if the name has no address of the
+ * preferred one, not after a failure. Nearly every name has an IPv4 address, but many lack one of
+ * IPv6, the exporter's default.
+ */
 void blackbox_family(struct import *im, const char *field, const json_t *value)
 {
 	bool ipv4 = strcmp(value_text(im->source, "preferred_ip_protocol", ""), "ip4") == 0;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The relabel_configs of Prometheus, which decide the target and the module that the exporter gets. The
- * action hashmod only divides targets among servers: its label is marked as unknown (null), and rules that
- * read such a label are skipped, so that all targets are imported.
+ * The relabel_configs of Prometheus, which decide the target and the module that the exporter gets.
+ * The action hashmod only divides targets among servers: its label is marked as unknown (null), and
+ * rules that read such a label are skipped, so that all targets are imported.
  */
 #include "cli/import/blackbox_internal.h"
 
@@ -81,7 +81,8 @@ static size_t group_number(const struct rule *r, const char *name, size_t n)
 	return GROUPS_MAX;
 }
 
-/* TEMPLATE with the groups of the last match in place of $1, ${1} and ${name}. The caller frees it. */
+/* TEMPLATE with the groups of the last match in place of $1, ${1} and ${name}. The caller frees
+ * it. */
 static char *expand(const struct rule *r, const char *template)
 {
 	struct buf out;

@@ -20,7 +20,8 @@
 #include <string.h>
 
 #define DROPPED_OPTIONS_MAX 32
-/* The default of min_interval in probe.yml. `quorate apply` rejects a monitor that no probe would check often enough. */
+/* The default of min_interval in probe.yml. `quorate apply` rejects a monitor that no probe would
+ * check often enough. */
 #define PROBE_INTERVAL_MS 10000
 
 void import_begin(struct import *im, const json_t *source, const char *item)
@@ -67,7 +68,8 @@ static const char *first_step(const char *path, char key[128])
 	return path + n + (path[n] == '.');
 }
 
-/* Takes ownership of HOST. A URL has an IPv6 address in brackets, and the target of a ping has none. */
+/* Takes ownership of HOST. A URL has an IPv6 address in brackets, and the target of a ping has
+ * none. */
 static json_t *unbracketed(json_t *host)
 {
 	const char *text = json_string_value(host);
@@ -321,7 +323,8 @@ char *import_unique(json_t *used, const char *text, size_t max_bytes)
 	json_int_t n = json_integer_value(next);
 	char *name = mem_strdup(text);
 
-	/* USED stores the next number for each text, so that thousands of equal texts need no long search. */
+	/* USED stores the next number for each text, so that thousands of equal texts need no long
+	 * search. */
 	while (json_object_get(used, name)) {
 		char number[24];
 		size_t keep = max_bytes -
@@ -459,7 +462,8 @@ static void add_companions(struct import *im, json_t *companions)
 	size_t i;
 
 	json_array_foreach (companions, i, monitor) {
-		/* No external_id has a line break, so the table of those in use can have these keys, too. */
+		/* No external_id has a line break, so the table of those in use can have these
+		 * keys, too. */
 		char *key = dump_json(monitor, JSON_INDENT(1));
 		if (!json_object_get(im->external_ids, key)) {
 			json_object_set_new(im->external_ids, key, json_null());

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * What the HTTP client of the other system does by itself, without a field in its configuration. The monitor does the same if an
- * option allows it, and otherwise the report names the difference. redirects.c has the rules for following redirects.
+ * What the HTTP client of the other system does by itself, without a field in its configuration.
+ * The monitor does the same if an option allows it, and otherwise the report names the difference.
+ * redirects.c has the rules for following redirects.
  */
 #include "cli/import/import_internal.h"
 
@@ -28,7 +29,8 @@ struct requests {
 	bool without_agent, without_cache_control;
 	bool with_encoding;
 	bool untyped_body;
-	bool redirects_method; /* after status 301 or 302 it keeps a method other than GET and HEAD */
+	/* After status 301 or 302 it keeps a method other than GET and HEAD. */
+	bool redirects_method;
 };
 
 /* REQUEST is the monitor's `request`, or a step. Both may be NULL. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Expectations that several systems have: values in JSON, the expiry of a domain, reports of a job. */
+/* Expectations that several systems have: values in JSON, the expiry of a domain, reports of a
+ * job. */
 #include "cli/import/import_internal.h"
 
 #include "proto/base/mem.h"
@@ -67,8 +68,8 @@ char *import_pointer(const char *path, size_t n)
 	return out;
 }
 
-/* `equals` compares types, too, whereas `matches` sees the text of any value. The other systems parse a
- * number and print it again, so zeros at the end of a fraction do not count. */
+/* `equals` compares types, too, whereas `matches` sees the text of any value. The other systems
+ * parse a number and print it again, so zeros at the end of a fraction do not count. */
 void import_json_text(struct import *im, const char *pointer, const char *text, bool equal)
 {
 	json_t *typed = json_loads(text, JSON_DECODE_ANY, NULL), *rule;

@@ -130,7 +130,8 @@ static bool is_zero(const json_t *value)
 	return import_number(value) == 0;
 }
 
-/* Cuts a text that is longer than the option may be. Returns what VALUE becomes, a new reference. */
+/* Cuts a text that is longer than the option may be. Returns what VALUE becomes, a new
+ * reference. */
 static json_t *cut(json_t *value, size_t max_bytes, bool *shorter)
 {
 	const char *text = json_string_value(value);

@@ -124,7 +124,8 @@ static void map_dialogue(struct import *im, const char *field, const char *body)
 			GATUS_ANY_RESPONSE));
 }
 
-/* The body with the values of the placeholders that are the same at each check. The caller frees it. */
+/* The body with the values of the placeholders that are the same at each check. The caller frees
+ * it. */
 static char *filled_body(const struct import *im, const json_t *value)
 {
 	static const char *const places[][2] = {{"[ENDPOINT_NAME]", "name"},
@@ -307,7 +308,8 @@ static const struct import_field endpoint_fields[] = {
 	{0},
 };
 
-/* Gatus reads fields in any order, but here the conversion of each depends on those before it in this list. */
+/* Gatus reads fields in any order, but here the conversion of each depends on those before it in
+ * this list. */
 static json_t *in_order(const json_t *endpoint)
 {
 	static const char *const first[] = {"url", "dns", "headers", "graphql", "body"};
@@ -501,7 +503,8 @@ const struct import_format import_gatus = {
 	.recognize = recognize,
 	.convert = convert,
 	.redirects = REDIRECTS_LOGIN_TO_SUBDOMAINS,
-	/* Go turns HTTP/2 off for a transport with TLS settings of its own, which Gatus always has. */
+	/* Go turns HTTP/2 off for a transport with TLS settings of its own, which Gatus always
+	 * has. */
 	.client = {.agent = "Gatus",
 		.only_http1 = true,
 		.compresses = true,

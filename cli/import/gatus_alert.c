@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* When Gatus notifies and when it does not: thresholds of consecutive failures, and maintenance windows. */
+/* When Gatus notifies and when it does not: thresholds of consecutive failures, and maintenance
+ * windows. */
 #include "cli/import/gatus_internal.h"
 
 #include "proto/base/plural.h"

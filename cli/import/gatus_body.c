@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Conditions of Gatus on [BODY]. Gatus compares texts, after it has removed the white space around a body. */
+/* Conditions of Gatus on [BODY]. Gatus compares texts, after it has removed the white space around
+ * a body. */
 #include "cli/import/gatus_internal.h"
 
 #include "proto/base/mem.h"
@@ -70,7 +71,8 @@ static json_t *whole(const struct gatus_condition *c, const char *around)
 
 /* ---- the body of each type of endpoint */
 
-/* The body of a DNS response is a record: of MX only the host. Gatus writes names with their last dot. */
+/* The body of a DNS response is a record: of MX only the host. Gatus writes names with their last
+ * dot. */
 static const char *convert_record_condition(struct import *im, const struct gatus_condition *c)
 {
 	const char *type = value_text(im->source, "dns.query-type", "A");
@@ -123,8 +125,8 @@ static const char *convert_whole_body_condition(struct import *im, const struct 
 	const char *why = NULL;
 
 	if (!compares_texts(c) && !isnan(gatus_bound(c)))
-		import_json_bound(
-			im, "", c->operator, gatus_bound(c)); /* a number is a JSON document */
+		/* A number is a JSON document. */
+		import_json_bound(im, "", c->operator, gatus_bound(c));
 	else if (!compares_texts(c))
 		why = "accepted: a number";
 	else if (n > 2 && pattern[0] == '*' && pattern[n - 1] == '*' &&
@@ -221,7 +223,8 @@ const char *gatus_convert_presence(struct import *im, const struct gatus_conditi
 
 /* ---- len(): the items of a list, or the characters of anything else */
 
-/* A lookahead of the KIND '=' or '!' for a length of at least N. The group `item` is one item of a list. */
+/* A lookahead of the KIND '=' or '!' for a length of at least N. The group `item` is one item of a
+ * list. */
 static char *at_least(char kind, double n)
 {
 	if (n < 1)

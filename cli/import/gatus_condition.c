@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Conditions of Gatus, "[STATUS] == 200". An endpoint is unhealthy when one of them does not hold, so
- * thresholds count as down here.
+ * Conditions of Gatus, "[STATUS] == 200". An endpoint is unhealthy when one of them does not hold,
+ * so thresholds count as down here.
  */
 #include "cli/import/gatus_internal.h"
 
@@ -42,8 +42,8 @@ static bool is_placeholder(const char *side)
 	return false;
 }
 
-/* Splits TEXT as Gatus does: at the first operator of this order that it has. The placeholder becomes
- * the left side. */
+/* Splits TEXT as Gatus does: at the first operator of this order that it has. The placeholder
+ * becomes the left side. */
 static bool parse(const char *text, struct gatus_condition *c)
 {
 	static const char *const operators[] = {" == ", " != ", " <= ", " >= ", " > ", " < "};

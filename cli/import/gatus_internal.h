@@ -14,7 +14,8 @@ struct gatus_condition {
 #define GATUS_ANY_RESPONSE "(?s)."
 
 /* ---- gatus_variable.c */
-/* A copy of VALUE with the variables in all its texts replaced. Sets *MISSING if one was not set. */
+/* A copy of VALUE with the variables in all its texts replaced. Sets *MISSING if one was not
+ * set. */
 json_t *gatus_expand(const json_t *value, bool *missing);
 /* TEXT with VALUE instead of each PLACE. The caller frees it. */
 char *gatus_replaced(const char *text, const char *place, const char *value);
@@ -29,18 +30,22 @@ void gatus_suite(struct import *im, const json_t *suite, const json_t *alerting)
 /* The field `store` of an endpoint. */
 void gatus_store(struct import *im, const char *field, const json_t *value);
 
-/* ---- gatus_body.c: conditions on [BODY]. Each returns NULL, or why there is no such expectation. */
+/* ---- gatus_body.c: conditions on [BODY]. Each returns NULL, or why there is no such
+ * expectation. */
 const char *gatus_convert_body(struct import *im, const struct gatus_condition *c);
 const char *gatus_convert_presence(struct import *im, const struct gatus_condition *c);
 const char *gatus_convert_length(struct import *im, const struct gatus_condition *c);
 
 /* ---- gatus_condition.c */
 bool gatus_is(const struct gatus_condition *c, const char *operator);
-/* The text inside of FUNCTION ("pat(" or "any(") on the right side, or NULL. The caller frees it. */
+/* The text inside of FUNCTION ("pat(" or "any(") on the right side, or NULL. The caller frees
+ * it. */
 char *gatus_argument(const struct gatus_condition *c, const char *function);
-/* The values that the right side names, as a list of texts: those of any(), or one. A new reference. */
+/* The values that the right side names, as a list of texts: those of any(), or one. A new
+ * reference. */
 json_t *gatus_values(const struct gatus_condition *c);
-/* The right side as Gatus reads it for < and >: a number, or a duration in milliseconds. NAN: neither. */
+/* The right side as Gatus reads it for < and >: a number, or a duration in milliseconds. NAN:
+ * neither. */
 double gatus_bound(const struct gatus_condition *c);
 /* Makes expectations from the conditions of the current endpoint. */
 void gatus_conditions(struct import *im, const char *field, const json_t *conditions);

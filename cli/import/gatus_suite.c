@@ -13,7 +13,8 @@
 #define CONTEXT        "[CONTEXT]."
 #define TEXT_MAX_BYTES 131072
 
-/* TEXT with the suite's own values, and {{NAME}} for those that steps store. The caller frees it. */
+/* TEXT with the suite's own values, and {{NAME}} for those that steps store. The caller frees
+ * it. */
 static char *with_context(const char *text, const json_t *context)
 {
 	char *out = mem_strdup("");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Environment variables in the configuration of Gatus are replaced by their values, as Gatus does it. One
- * that is not set here stays as it is written.
+ * Environment variables in the configuration of Gatus are replaced by their values, as Gatus does
+ * it. One that is not set here stays as it is written.
  */
 #include "cli/import/gatus_internal.h"
 
@@ -13,7 +13,8 @@
 
 #define REPLACED_MAX_BYTES 131072
 
-/* Copies the name of the variable at TEXT ("$NAME" or "${NAME}"). Returns the length of the whole. */
+/* Copies the name of the variable at TEXT ("$NAME" or "${NAME}"). Returns the length of the
+ * whole. */
 static size_t variable(const char *text, char name[128])
 {
 	bool braces = text[1] == '{';

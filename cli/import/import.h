@@ -37,8 +37,8 @@ bool import_has_all(const struct import *im);
 const char *import_nearest_format(const char *format);
 void import_print_formats(FILE *out);
 
-/* Reads one file ("-": standard input). Returns 0, or -1 after printing to ERR what is wrong, where,
- * and what is accepted. */
+/* Reads one file ("-": standard input). Returns 0, or -1 after printing to ERR what is wrong,
+ * where, and what is accepted. */
 MUST_CHECK int import_read(struct import *im, const char *path, FILE *err);
 /* Like import_read(), for data in memory. NAME is the file name in messages. */
 MUST_CHECK int import_read_text(

@@ -33,8 +33,11 @@ struct import_document {
 	const char *kind; /* the result of import_format.recognize */
 };
 
-/* How a system follows redirects. Those that are known follow one from https to http, and send their headers to every
- * host. They differ in where a login goes: HTTP authentication, and the headers Authorization and Cookie. */
+/*
+ * How a system follows redirects. Those that are known follow one from https to http, and send
+ * their headers to every host. They differ in where a login goes: HTTP authentication, and the
+ * headers Authorization and Cookie.
+ */
 enum import_redirects {
 	REDIRECTS_UNKNOWN,
 	REDIRECTS_LOGIN_TO_HOST,       /* libcurl */
@@ -48,7 +51,8 @@ struct import_client {
 	bool only_http1;      /* it does not negotiate HTTP/2 */
 	bool compresses;      /* it sends Accept-Encoding */
 	bool bypasses_caches; /* it sends Cache-Control: no-cache, as quorate does */
-	bool redirects_to_get; /* status 301 and 302 also change PUT and DELETE to GET, as in net/http of Go */
+	/* status 301 and 302 also change PUT and DELETE to GET, as in net/http of Go */
+	bool redirects_to_get;
 };
 
 struct import_format {
@@ -59,7 +63,8 @@ struct import_format {
 	const char *(*recognize)(const json_t *root);
 	/* Converts the documents. Returns NULL, or a sentence that says what is missing. */
 	const char *(*convert)(struct import *im);
-	/* The tables to read from an SQLite file, ended by NULL; NULL: the system has no such file. */
+	/* The tables to read from an SQLite file, ended by NULL; NULL: the system has no such
+	 * file. */
 	const char *const *tables;
 	/* The same with the option `all`; NULL: the format lacks that option. */
 	const char *const *all_tables;
@@ -74,8 +79,8 @@ const json_t *import_document(const struct import *im, size_t *at, const char *k
 
 /* ---- read.c */
 struct buf;
-/* Reads PATH ("-": standard input) into BYTES, which the caller clears in any case, and sets NAME for
- * messages. Returns 0, or -1 after printing the error to ERR. */
+/* Reads PATH ("-": standard input) into BYTES, which the caller clears in any case, and sets NAME
+ * for messages. Returns 0, or -1 after printing the error to ERR. */
 int import_read_bytes(const char *path, const char **name, struct buf *bytes, FILE *err);
 /* Returns the content of a file, a new reference, or NULL after printing an error to ERR. */
 json_t *import_load(const char *path, FILE *err);
@@ -96,7 +101,8 @@ struct import_window {
 	int64_t start_s;             /* Unix time of the first window */
 	int64_t minutes;
 	const char *every; /* as --every takes it; NULL: once */
-	/* Of systems that know no first window: "23:00", and how long it is, "1h". NULL: start_s and minutes apply. */
+	/* Of systems that know no first window: "23:00", and how long it is, "1h". NULL: start_s
+	 * and minutes apply. */
 	const char *at, *length;
 	const char *zone; /* NULL: that of the other system */
 	int64_t until_s;  /* no window begins then or later; 0: never */
@@ -124,7 +130,8 @@ void import_report_print(const struct import_report *r, FILE *out, int names_max
 struct import_secret {
 	char *name, *value;
 	char *use; /* "Authorization of shop front" */
-	bool in_files; /* `value` is not the credential, but the shell words of the files that have it */
+	/* `value` is not the credential, but the shell words of the files that have it */
+	bool in_files;
 	bool is_literal; /* `value` is no variable of the other system, whatever it looks like */
 };
 
@@ -182,8 +189,8 @@ json_t *import_get(const struct import *im, const char *path);
 void import_append(struct import *im, const char *path, json_t *value);
 /* Removes the option PATH. Returns its value, a new reference, or NULL if it was not set. */
 json_t *import_remove(struct import *im, const char *path);
-/* Removes the option PATH. Reports the fields that led to it, or else FIELD, as approximated for the
- * reason WHY. */
+/* Removes the option PATH. Reports the fields that led to it, or else FIELD, as approximated for
+ * the reason WHY. */
 void import_withdraw(struct import *im, const char *field, const char *path, const char *why);
 /* Adds MONITOR after the current one, for a condition that is a separate check type here. Equal
  * monitors are written once. Takes ownership of MONITOR. */
@@ -194,7 +201,8 @@ void import_report_field(struct import *im, enum import_fate fate, const char *f
 	const char *to, const char *format, ...) PRINTF_LIKE(5, 6);
 /* Sets an option, and reports FIELD as mapped to it. */
 void import_map(struct import *im, const char *field, const char *path, json_t *value);
-/* Skips the current object, so that it yields no monitor. FIELD is the cause, and WHY the message. */
+/* Skips the current object, so that it yields no monitor. FIELD is the cause, and WHY the
+ * message. */
 void import_skip(struct import *im, const char *field, const char *why);
 /* Adds the monitor without the options that the schema rejects, or reports why there is none. */
 void import_end(struct import *im);
@@ -224,7 +232,8 @@ enum import_as {
 
 struct import_field {
 	const char *name;
-	/* Converts the value, and adds at least one line to the report. NULL: the following members describe the conversion. */
+	/* Converts the value, and adds at least one line to the report. NULL: the following members
+	 * describe the conversion. */
 	void (*convert)(struct import *im, const char *field, const json_t *value);
 	const char *to; /* the option that means the same */
 	enum import_as as;
@@ -255,8 +264,8 @@ void import_handled_elsewhere(struct import *im, const char *field, const json_t
 json_t *import_duration(const json_t *value, double unit_ms);
 /* VALUE as a number, also if it is in quotes; NAN: it is none. */
 double import_number(const json_t *value);
-/* VALUE as a flag: 1 for true, "yes", "on" and 1, with or without quotes; 0 for their opposites; -1 for
- * anything else. */
+/* VALUE as a flag: 1 for true, "yes", "on" and 1, with or without quotes; 0 for their opposites; -1
+ * for anything else. */
 int import_flag(const json_t *value);
 /* Removes the quotes from the number in the member NAME of OBJECT, if it has one. */
 void import_unquote(json_t *object, const char *name);
@@ -264,15 +273,15 @@ void import_unquote(json_t *object, const char *name);
 bool import_is_empty(const json_t *value);
 
 /* ---- secrets.c */
-/* Keeps a credential. WHAT it is ("Authorization") becomes a part of its name. Equal values have one
- * name. Returns {"secret": NAME}, a new reference, or NULL if no secret may have this value. */
+/* Keeps a credential. WHAT it is ("Authorization") becomes a part of its name. Equal values have
+ * one name. Returns {"secret": NAME}, a new reference, or NULL if no secret may have this value. */
 json_t *import_secret(struct import *im, const char *what, const char *value);
-/* Like import_secret(), for a credential that is the content of one or two files of the other system.
- * SECOND may be "". */
+/* Like import_secret(), for a credential that is the content of one or two files of the other
+ * system. SECOND may be "". */
 json_t *import_secret_in_files(
 	struct import *im, const char *what, const char *first, const char *second);
-/* Whether a header, or a parameter IN_URL, is a credential, by its name or its value. A header that is
- * wrongly taken for one does no harm; a parameter would pause its monitor. */
+/* Whether a header, or a parameter IN_URL, is a credential, by its name or its value. A header that
+ * is wrongly taken for one does no harm; a parameter would pause its monitor. */
 bool import_is_credential(const char *name, const char *value, bool in_url);
 /* Whether TEXT has a word that usually precedes credentials ("password"); and whether VALUE
  * itself looks like a credential. */
@@ -280,17 +289,18 @@ bool import_names_secret(const char *text);
 bool import_is_secret(const char *value);
 
 /* ---- request.c: parts of HTTP requests, with their credentials extracted */
-/* A copy of TEXT, which is for people, without the credentials in URLs that it has. The caller frees
- * it. */
+/* A copy of TEXT, which is for people, without the credentials in URLs that it has. The caller
+ * frees it. */
 char *import_without_keys(const char *text);
 /* Whether a header with this name is never a credential, whatever its value looks like. */
 bool import_is_plain_header(const char *name);
 /* Calls import_header() for each member of an object of texts. */
 void import_headers(struct import *im, const char *field, const json_t *value);
-/* Whether a check with the options so far can meet a certificate, also after a redirect from http. */
+/* Whether a check with the options so far can meet a certificate, also after a redirect from
+ * http. */
 bool import_may_use_tls(const struct import *im);
-/* Turns off the default thresholds for certificates, if the monitor may use TLS and has no thresholds of
- * its own. FIELD is the reason. */
+/* Turns off the default thresholds for certificates, if the monitor may use TLS and has no
+ * thresholds of its own. FIELD is the reason. */
 void import_no_certificate_days(struct import *im, const char *field);
 /* Sets target and type http from URL, and request.auth if the URL has a password. */
 void import_url(struct import *im, const char *field, const char *url);
@@ -310,17 +320,18 @@ void import_body(struct import *im, const char *field, const char *body);
 void import_login(struct import *im, const char *field, const char *user, const char *password);
 
 /* ---- redirects.c */
-/* Completes expect.follow of the current monitor or step, once all its fields are converted. An importer
- * that sets expect.allow_downgrade itself keeps its value. */
+/* Completes expect.follow of the current monitor or step, once all its fields are converted. An
+ * importer that sets expect.allow_downgrade itself keeps its value. */
 void import_finalize_redirects(struct import *im);
 /* Adds HOST to request.credential_hosts, unless it is there. */
 void import_credential_host(struct import *im, const char *host);
-/* Lets the credentials of the finished monitor follow a redirect between a domain and its www, if they did in the
- * other system. No other destination of a redirect can be known in advance. */
+/* Lets the credentials of the finished monitor follow a redirect between a domain and its www, if
+ * they did in the other system. No other destination of a redirect can be known in advance. */
 void import_finalize_credential_hosts(struct import *im);
 
 /* ---- client.c */
-/* Makes the finished monitor send what the client of the other system sent by itself, or reports the difference. */
+/* Makes the finished monitor send what the client of the other system sent by itself, or reports
+ * the difference. */
 void import_finalize_client(struct import *im);
 
 /* ---- access.c: proxies and authentication */
@@ -338,8 +349,8 @@ void import_proxy(struct import *im, const char *field, const char *url);
 /* ---- expect.c: expectations that several systems have */
 /* N bytes of TEXT as a regular expression that matches just them. The caller frees it. */
 char *import_regex_quote(const char *text, size_t n);
-/* N bytes of a path such as "$.data[0].id" as a JSON Pointer. The caller frees it. NULL: the path has
- * more than names and indexes. */
+/* N bytes of a path such as "$.data[0].id" as a JSON Pointer. The caller frees it. NULL: the path
+ * has more than names and indexes. */
 char *import_pointer(const char *path, size_t n);
 /* Expects that the value at POINTER, converted to text, is TEXT (or is not): 200 equals "200". */
 void import_json_text(struct import *im, const char *pointer, const char *text, bool equal);
@@ -347,8 +358,8 @@ void import_json_text(struct import *im, const char *pointer, const char *text, 
 void import_json_bound(struct import *im, const char *pointer, const char *operator, double bound);
 /* The host of a URL or of "host:port". The caller frees it. */
 char *import_host(const char *target);
-/* Adds a monitor of the registration of the domain that TARGET (a URL or host) is in. Takes ownership of DAYS;
- * NULL: the default thresholds. Returns false if TARGET has no domain. */
+/* Adds a monitor of the registration of the domain that TARGET (a URL or host) is in. Takes
+ * ownership of DAYS; NULL: the default thresholds. Returns false if TARGET has no domain. */
 bool import_registration(struct import *im, const char *target, json_t *days);
 /* Makes the monitor a heartbeat that expects a report every PERIOD. Takes ownership of PERIOD. */
 void import_heartbeat(struct import *im, const char *field, json_t *period);
@@ -359,10 +370,12 @@ void import_begin_steps(struct import *im);
 void import_step_body(struct import *im, const char *field, const char *body);
 /* Adds a field to the form that a step sends. */
 void import_step_field(struct import *im, const char *field, const char *name, const char *value);
-/* Makes a step of the options "http", "save", and those of "request" and "expect" that steps have. */
+/* Makes a step of the options "http", "save", and those of "request" and "expect" that steps
+ * have. */
 void import_end_step(struct import *im, const char *name);
 void import_end_steps(struct import *im);
-/* NAME with '_' for each character that the name of a saved value cannot have. The caller frees it. */
+/* NAME with '_' for each character that the name of a saved value cannot have. The caller frees
+ * it. */
 char *import_saved_name(const char *name, size_t n);
 
 #endif

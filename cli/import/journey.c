@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Makes a journey from the requests of a scenario. An importer converts each request as it would for an
- * http monitor, and import_end_step() moves the options into a step. What remains in the monitor, such as
- * request.verify, applies to all steps.
+ * Makes a journey from the requests of a scenario. An importer converts each request as it would
+ * for an http monitor, and import_end_step() moves the options into a step. What remains in the
+ * monitor, such as request.verify, applies to all steps.
  */
 #include "cli/import/import_internal.h"
 
@@ -42,7 +42,8 @@ static json_t *text_or_secret(struct import *im, const char *name, const char *v
 	return secret ? secret : json_string(value);
 }
 
-/* Returns VALUE, the member NAME of its parent, with secrets for its credentials; a new reference. */
+/* Returns VALUE, the member NAME of its parent, with secrets for its credentials; a new
+ * reference. */
 static json_t *with_secrets(struct import *im, const char *name, json_t *value)
 {
 	const char *key;
@@ -166,8 +167,8 @@ void import_end_step(struct import *im, const char *name)
 		import_skip(
 			im, "url", "the monitor is skipped: each step needs an http or https URL");
 	json_object_set_new(step, "expect", expect);
-	if (json_array_size(im->steps) <=
-		JOURNEY_STEPS_MAX) /* one too many is enough for the schema's error */
+	/* One too many is enough for the schema's error. */
+	if (json_array_size(im->steps) <= JOURNEY_STEPS_MAX)
 		json_array_append(im->steps, step);
 	json_decref(step);
 	free(unique);

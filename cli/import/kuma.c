@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Uptime Kuma. Each monitor has the fields of all types, so every type has a table of those that mean
- * something to it. This file has the fields that all types use.
+ * Uptime Kuma. Each monitor has the fields of all types, so every type has a table of those that
+ * mean something to it. This file has the fields that all types use.
  */
 #include "cli/import/kuma_internal.h"
 
@@ -368,8 +368,8 @@ static void convert_fields(
 	char *names = mem_strdup("");
 	const char *name;
 
-	if (table == kuma_http_fields &&
-		!json_object_get(rest, "timeout")) /* older than this field */
+	/* older than this field */
+	if (table == kuma_http_fields && !json_object_get(rest, "timeout"))
 		json_object_set_new(rest, "timeout", json_integer(0));
 	if (kuma_is_type(im, "json-query") && !json_object_get(rest, "jsonPath"))
 		json_object_set_new(rest, "jsonPath", json_null());

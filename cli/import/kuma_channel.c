@@ -164,7 +164,8 @@ static void prepare_webhook(struct settings *s)
 			"adapt the receiver, or give the channel a body");
 }
 
-/* Appends the addresses in LIST, such as `"Doe, J." <j@example.com>, k@example.com`, with commas. */
+/* Appends the addresses in LIST, such as `"Doe, J." <j@example.com>, k@example.com`, with
+ * commas. */
 static void append_addresses(char **out, const char *list)
 {
 	while (*list) {
@@ -349,7 +350,8 @@ static void report_rest(const struct settings *s, const char *field)
 	free(names);
 }
 
-/* All keys are validated before the first secret is made, so that a rejection leaves none behind. */
+/* All keys are validated before the first secret is made, so that a rejection leaves none
+ * behind. */
 static json_t *convert(struct settings *s, const struct provider *provider, const char *field)
 {
 	json_t *values = json_array(), *channel = NULL;

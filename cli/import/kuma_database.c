@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Database monitors of Uptime Kuma become checks of the server's port. A connection string has a password, so it is never quoted. */
+/* Database monitors of Uptime Kuma become checks of the server's port. A connection string has a
+ * password, so it is never quoted. */
 #include "cli/import/kuma_internal.h"
 
 #include "proto/base/mem.h"
@@ -12,7 +13,8 @@
 
 #define SQL_SERVER_PORT 1433
 
-/* A new "HOST:PORT" for SERVER, whose port is optional. NULL for a socket's path or a named instance. */
+/* A new "HOST:PORT" for SERVER, whose port is optional. NULL for a socket's path or a named
+ * instance. */
 static json_t *target_of(char *take_server, int default_port)
 {
 	struct url url = url_split(take_server);
@@ -35,7 +37,8 @@ static json_t *target_of_url(const char *text)
 		{"mssql", SQL_SERVER_PORT}, {"mongodb", 27017}, {"redis", 6379}, {"rediss", 6379}};
 	struct url url = url_split(text);
 
-	/* If a password has an unescaped '/', '?' or '#', a part of it is in the place of the host. */
+	/* If a password has an unescaped '/', '?' or '#', a part of it is in the place of the
+	 * host. */
 	if (strchr(url.path.at, '@'))
 		return NULL;
 	for (size_t i = 0; i < ARRAY_LEN(schemes); i++)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Monitors of Uptime Kuma that make an HTTP request: http, keyword, json-query and websocket-upgrade. */
+/* Monitors of Uptime Kuma that make an HTTP request: http, keyword, json-query and
+ * websocket-upgrade. */
 #include "cli/import/kuma_internal.h"
 
 #include "proto/base/mem.h"
@@ -147,8 +148,8 @@ static void convert_redirects(struct import *im, const char *field, const json_t
 
 /* ---- the response */
 
-/* Uptime Kuma serializes a JSON body again, without white space, before it searches for the keyword. Returns the
- * regular expression that finds KEYWORD in the original body. */
+/* Uptime Kuma serializes a JSON body again, without white space, before it searches for the
+ * keyword. Returns the regular expression that finds KEYWORD in the original body. */
 static json_t *spaced(const char *keyword)
 {
 	char *quoted = import_regex_quote(keyword, strlen(keyword)),

@@ -10,8 +10,8 @@
 
 /* ---- kuma_read.c */
 extern const char *const kuma_tables[], *const kuma_all_tables[];
-/* A backup or a database in one form, that of a backup: monitorList is a list, and numbers and flags
- * have their types. A new reference. */
+/* A backup or a database in one form, that of a backup: monitorList is a list, and numbers and
+ * flags have their types. A new reference. */
 json_t *kuma_backup(const json_t *root);
 /* Whether Uptime Kuma has a field with this name for monitors of any type. */
 bool kuma_is_field(const char *name);
@@ -22,8 +22,8 @@ bool kuma_is_set(const struct import *im, const char *name);
 bool kuma_is_type(const struct import *im, const char *type);
 /* The item of the backup's LIST that has this id, borrowed, or NULL. */
 const json_t *kuma_find(const struct import *im, const char *list, const json_t *id);
-/* An unused name for an object of LIST, such as "kuma-ops-chat": the prefix, and the ASCII letters and
- * digits of TEXT, or else of FALLBACK. The caller frees it. */
+/* An unused name for an object of LIST, such as "kuma-ops-chat": the prefix, and the ASCII letters
+ * and digits of TEXT, or else of FALLBACK. The caller frees it. */
 char *kuma_name(struct import *im, const char *list, const char *text, const char *fallback);
 /* The field expiryNotification. */
 void kuma_expiry(struct import *im, const char *field, const json_t *value);
@@ -37,8 +37,8 @@ extern const struct import_field kuma_http_fields[], kuma_websocket_fields[], ku
 extern const struct import_field kuma_database_fields[];
 
 /* ---- kuma_channel.c */
-/* The keys of a channel for the settings of a notification, a new reference, or NULL. Either way, the
- * current item of the report gets their outcome. CONFIG may be any value, or NULL. */
+/* The keys of a channel for the settings of a notification, a new reference, or NULL. Either way,
+ * the current item of the report gets their outcome. CONFIG may be any value, or NULL. */
 json_t *kuma_channel(struct import *im, const json_t *config);
 
 /* ---- kuma_routes.c and kuma_pages.c. Each written MONITOR is noted with its SOURCE first. */

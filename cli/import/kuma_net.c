@@ -124,7 +124,8 @@ static char *lookahead(const json_t *condition, bool is_name)
 	return out;
 }
 
-/* The conditions of a group, joined from left to right as Uptime Kuma does. The caller frees the result. */
+/* The conditions of a group, joined from left to right as Uptime Kuma does. The caller frees the
+ * result. */
 static char *regex_of(const json_t *group, bool is_name)
 {
 	const json_t *child;

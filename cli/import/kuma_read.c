@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Gives the two sources of Uptime Kuma one form. Version 1 writes a backup in JSON. Version 2 has none, so
- * its database is read, whose columns are the same fields in another spelling: ignore_tls for ignoreTls.
+ * Gives the two sources of Uptime Kuma one form. Version 1 writes a backup in JSON. Version 2 has
+ * none, so its database is read, whose columns are the same fields in another spelling: ignore_tls
+ * for ignoreTls.
  */
 #include "cli/import/kuma_internal.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Which monitor of Uptime Kuma notifies whom. Each notification becomes a channel and a route of the
- * same name, which selects the monitors that have this name as a label.
+ * Which monitor of Uptime Kuma notifies whom. Each notification becomes a channel and a route of
+ * the same name, which selects the monitors that have this name as a label.
  */
 #include "cli/import/kuma_internal.h"
 
@@ -107,7 +107,8 @@ void kuma_note_notifications(struct import *im, const json_t *source, json_t *mo
 	       *ids = member_or_add(use, "ids", json_object);
 
 	json_object_set(use, "monitor", monitor);
-	/* A group is down when a monitor in it is, so its recipients are notified of that outage too. */
+	/* A group is down when a monitor in it is, so its recipients are notified of that outage
+	 * too. */
 	for (int depth = 0; source && depth <= KUMA_GROUP_DEPTH_MAX; depth++) {
 		add_ids(ids, source);
 		source = kuma_find(im, "groups", json_object_get(source, "parent"));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Mackerel: monitors.json of `mkr monitors pull`, which is also what its API returns. External monitors become http monitors. The other types evaluate metrics that an agent or a service sends,
+ * Mackerel: monitors.json of `mkr monitors pull`, which is also what its API returns. External
+ * monitors become http monitors. The other types evaluate metrics that an agent or a service sends,
  * and nothing that can be checked from outside.
  *
  * An external monitor checks once a minute from one place, and ends a check after 15 seconds.

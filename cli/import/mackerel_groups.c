@@ -18,7 +18,8 @@
 
 /* ---- notification groups */
 
-/* Notes that the monitor, or the service, with this NAME belongs to the group that is being read. */
+/* Notes that the monitor, or the service, with this NAME belongs to the group that is being
+ * read. */
 static void note_member(struct import *im, const char *of, const char *name)
 {
 	const char *group = value_text(im->source, "name", "?"), *before;

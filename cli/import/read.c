@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Reads the files of other systems. JSON goes through jansson, because the exports of large
- * installations exceed the limits of the YAML reader. Everything else is YAML. Parser messages never
- * quote the input, which may be a credential.
+ * installations exceed the limits of the YAML reader. Everything else is YAML. Parser messages
+ * never quote the input, which may be a credential.
  */
 #include "cli/import/import_internal.h"
 
@@ -19,7 +19,8 @@
 
 #define MAX_BYTES ((size_t)IMPORT_MAX_MIB << 20)
 
-/* Returns an error message if TEXT is empty, XML or HTML, which users may pass by mistake; otherwise NULL. */
+/* Returns an error message if TEXT is empty, XML or HTML, which users may pass by mistake;
+ * otherwise NULL. */
 static const char *wrong_format_error(const char *text)
 {
 	text += strspn(text, " \t\r\n");

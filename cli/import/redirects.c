@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Rules about redirects that hold for the monitors of every system, and for each step of a journey. */
+/* Rules about redirects that hold for the monitors of every system, and for each step of a
+ * journey. */
 #include "cli/import/import_internal.h"
 
 #include "proto/base/mem.h"
@@ -100,8 +101,11 @@ static struct sent sent_by_monitor(const struct import *im)
 	return sent;
 }
 
-/* The host to which HOST usually redirects: "www.example.com" for "example.com", and the reverse. NULL if there
- * is none, or if the other system would not send it everything in SENT. The caller frees it. */
+/*
+ * The host to which HOST usually redirects: "www.example.com" for "example.com", and the reverse.
+ * NULL if there is none, or if the other system would not send it everything in SENT. The caller
+ * frees it.
+ */
 static char *usual_redirect(const char *host, enum import_redirects rule, struct sent sent)
 {
 	const char *domain = domain_registrable(host);

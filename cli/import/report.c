@@ -22,7 +22,8 @@ struct group {
 struct import_report {
 	struct group *group;
 	size_t n, room;
-	json_t *index; /* the position of each group, keyed by its fate, field, option and message */
+	/* The position of each group, keyed by its fate, field, option and message. */
+	json_t *index;
 };
 
 struct import_report *import_report_new(void)

@@ -109,8 +109,11 @@ static void convert_userinfo(struct import *im, const char *field, const char *t
 	free(password);
 }
 
-/* Copies the parameters of a URL, which end at END, and replaces credentials with a placeholder. Returns the end of what was written, and in *HIDDEN the name of such a parameter; the
- * caller frees it. */
+/*
+ * Copies the parameters of a URL, which end at END, and replaces credentials with a placeholder.
+ * Returns the end of what was written, and in *HIDDEN the name of such a parameter; the caller
+ * frees it.
+ */
 static char *copy_query(char *to, const char *query, const char *end, char **hidden)
 {
 	while (query < end) {
@@ -189,8 +192,8 @@ void import_url_of(struct import *im, const char *field, const char *type, const
 	}
 	query = host + strcspn(host, "?#");
 	to = mempcpy(to, host, (size_t)(query - host));
-	copy_query(
-		to, query, query + strcspn(query, "#"), &hidden); /* what follows is never sent */
+	/* what follows is never sent */
+	copy_query(to, query, query + strcspn(query, "#"), &hidden);
 	import_map(im, field, type, json_string(clean));
 	if (hidden) {
 		import_set(im, "enabled", json_false());

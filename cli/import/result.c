@@ -81,7 +81,8 @@ size_t import_parts(const struct import *im)
 	return im->n_parts;
 }
 
-/* Routes must exist before the first alert of their monitors, and a page needs all of its monitors. */
+/* Routes must exist before the first alert of their monitors, and a page needs all of its
+ * monitors. */
 static void add_objects(const struct import *im, size_t part, json_t *file)
 {
 	const char *name;

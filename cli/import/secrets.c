@@ -199,7 +199,8 @@ void import_print_secrets(const struct import *im, FILE *out)
 				im->secret[i].name);
 			continue;
 		}
-		/* printf is a part of the shell, so the value is no argument that others can see. */
+		/* printf is a part of the shell, so the value is no argument that others can
+		 * see. */
 		char *word = import_shell_word(im->secret[i].value);
 		if (!im->secret[i].is_literal && is_unknown(im->secret[i].value))
 			fprintf(out, "# its value is not in the imported files: ");

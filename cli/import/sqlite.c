@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads tables of another system's SQLite database as JSON. The file is opened read-only, and may be in
- * use. It is not trusted: only plain tables are read, and their total size is limited.
+ * Reads tables of another system's SQLite database as JSON. The file is opened read-only, and may
+ * be in use. It is not trusted: only plain tables are read, and their total size is limited.
  */
 #include "cli/import/import_internal.h"
 
@@ -43,8 +43,8 @@ static bool exists(const char *path, const char *suffix)
 	return found;
 }
 
-/* Even a reader creates files beside a database in WAL mode, and fails if it may not. A database without
- * a log is complete and not in use, so it is opened as immutable, which creates nothing. */
+/* Even a reader creates files beside a database in WAL mode, and fails if it may not. A database
+ * without a log is complete and not in use, so it is opened as immutable, which creates nothing. */
 static char *uri_of(const char *path)
 {
 	char *real = realpath(path, NULL);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Zabbix: hosts with their web scenarios and simple checks, exported as YAML or JSON. An export of hosts
- * does not have what comes from templates, so templates may be given, too.
+ * Zabbix: hosts with their web scenarios and simple checks, exported as YAML or JSON. An export of
+ * hosts does not have what comes from templates, so templates may be given, too.
  */
 #include "cli/import/zabbix_internal.h"
 

@@ -18,7 +18,8 @@ void zabbix_report_macros(struct import *im);
 bool zabbix_flag(const json_t *object, const char *name, bool otherwise);
 /* Whether OBJECT has the status DISABLED. */
 bool zabbix_is_disabled(const json_t *object);
-/* TEXT, which may have macros, as a duration in milliseconds, or -1. A number alone means seconds. */
+/* TEXT, which may have macros, as a duration in milliseconds, or -1. A number alone means
+ * seconds. */
 int64_t zabbix_duration_ms(struct import *im, const char *text);
 
 /* Fields that items and web scenarios have: "1m;50s/1-5", and ENABLED. */
@@ -36,7 +37,8 @@ void zabbix_triggers(struct import *im, const json_t *item);
 /* ---- zabbix_web.c */
 /* Converts a web scenario: to an http monitor if it has one step, and else to a journey. */
 void zabbix_scenario(struct import *im, const char *host, const json_t *scenario);
-/* Converts the request of an item of the type HTTP_AGENT, and removes the fields for it from ITEM. */
+/* Converts the request of an item of the type HTTP_AGENT, and removes the fields for it from
+ * ITEM. */
 void zabbix_http_agent(struct import *im, json_t *item);
 
 #endif

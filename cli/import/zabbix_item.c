@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Simple checks of Zabbix: icmpping[…] and net.tcp.service[…], and HTTP agents. Other items read metrics. */
+/* Simple checks of Zabbix: icmpping[…] and net.tcp.service[…], and HTTP agents. Other items read
+ * metrics. */
 #include "cli/import/zabbix_internal.h"
 
 #include "proto/base/mem.h"
@@ -8,7 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The I-th parameter of a key, "icmpping[,4]"; a copy that the caller frees, "" if there is none. */
+/* The I-th parameter of a key, "icmpping[,4]"; a copy that the caller frees, "" if there is
+ * none. */
 static char *parameter(struct import *im, const char *key, int i)
 {
 	const char *at = strchr(key, '[');
@@ -48,8 +50,8 @@ static char *pinged_host(struct import *im, const json_t *item)
 	return zabbix_expand(im, "{HOST.CONN}");
 }
 
-/* Returns false if an earlier item has made the monitor. A disabled item makes one of its own, so that it
- * does not pause the others. */
+/* Returns false if an earlier item has made the monitor. A disabled item makes one of its own, so
+ * that it does not pause the others. */
 static bool make_ping(struct import *im, const json_t *items, const json_t *item)
 {
 	const char *key = value_text(item, "key", "");

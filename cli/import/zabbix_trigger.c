@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Triggers of Zabbix say which values of an item are a problem. Those that compare one function of the
- * item with a number become expectations: max(/host/icmpping,#3)=0, or {max(#3)}=0 in older exports.
+ * Triggers of Zabbix say which values of an item are a problem. Those that compare one function of
+ * the item with a number become expectations: max(/host/icmpping,#3)=0, or {max(#3)}=0 in older
+ * exports.
  */
 #include "cli/import/zabbix_internal.h"
 
@@ -21,7 +22,8 @@ struct trigger {
 	bool critical;
 };
 
-/* Reads "FUNCTION(…WINDOW) OPERATOR NUMBER" at the beginning of TEXT. Returns what follows, or NULL. */
+/* Reads "FUNCTION(…WINDOW) OPERATOR NUMBER" at the beginning of TEXT. Returns what follows, or
+ * NULL. */
 static const char *parse(const char *text, struct trigger *t)
 {
 	const char *close = strchr(text, ')'), *window = close;

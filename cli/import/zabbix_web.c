@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Web scenarios of Zabbix. A scenario goes through its steps with the cookies and variables of those
- * before, as a journey does. An item of the type HTTP_AGENT has nearly the fields of one step.
+ * Web scenarios of Zabbix. A scenario goes through its steps with the cookies and variables of
+ * those before, as a journey does. An item of the type HTTP_AGENT has nearly the fields of one
+ * step.
  */
 #include "cli/import/zabbix_internal.h"
 
@@ -356,8 +357,8 @@ static int64_t convert_step(struct import *im, const json_t *scenario, const jso
 	import_fields(im, step, "httptests.steps.", step_fields);
 	if (import_is_empty(json_object_get(step, "headers")) &&
 		json_object_get(scenario, "headers"))
-		convert_headers(im, "httptests.headers",
-			json_object_get(scenario, "headers")); /* a step's own replace them */
+		/* A step's own replace them. */
+		convert_headers(im, "httptests.headers", json_object_get(scenario, "headers"));
 	finalize_request(im, step, FORM);
 	set_variables(im, "httptests.steps.variables", json_object_get(step, "variables"));
 	if (timeout_ms > 0 && timeout_ms <= DAY_MS)

@@ -212,7 +212,8 @@ static bool read_time(const ASN1_TIME *when, int64_t *wall_ms)
 	return valid;
 }
 
-/* RFC 9773, 4.1. The serial number is in DER without its tag and its length, which is one byte up to 127. */
+/* RFC 9773, 4.1. The serial number is in DER without its tag and its length, which is one byte up
+ * to 127. */
 static char *certificate_id(X509 *x)
 {
 	const ASN1_OCTET_STRING *issuer = X509_get0_authority_key_id(x);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The keys, signatures and certificates of ACME (RFC 8555 and 8737). All key pairs are P-256. The caller frees each result. */
+/* The keys, signatures and certificates of ACME (RFC 8555 and 8737). All key pairs are P-256. The
+ * caller frees each result. */
 #ifndef QUORATE_ACME_CRYPTO_H
 #define QUORATE_ACME_CRYPTO_H
 
@@ -16,8 +17,8 @@ EVP_PKEY *acme_key_parse(const char *pem);
 /* The HMAC key of an external account. NULL: TEXT is neither base64url nor base64. */
 EVP_PKEY *acme_eab_key_parse(const char *text);
 
-/* The body of a request to URL (RFC 8555, 6.2). ACCOUNT is the account's URL, or NULL before it is known. PAYLOAD NULL makes a
- * POST-as-GET. */
+/* The body of a request to URL (RFC 8555, 6.2). ACCOUNT is the account's URL, or NULL before it is
+ * known. PAYLOAD NULL makes a POST-as-GET. */
 char *acme_sign(EVP_PKEY *key, const char *account, const char *url, const char *nonce,
 	const json_t *payload);
 /* The value of `externalAccountBinding` in a request to URL (RFC 8555, 7.3.4). */
@@ -33,10 +34,11 @@ struct acme_chain {
 	X509 *leaf;
 	STACK_OF(X509) * issuers;
 	int64_t not_before_wall_ms, not_after_wall_ms;
-	char *id; /* of the leaf, for renewal information; NULL: it has no authority key identifier */
+	/* Of the leaf, for renewal information; NULL: it has no authority key identifier. */
+	char *id;
 };
-/* Reads the certificates in PEM, of which the first must be for NAME and KEY. Returns NULL, or a static text that says what is
- * wrong. OUT must be cleared in both cases. */
+/* Reads the certificates in PEM, of which the first must be for NAME and KEY. Returns NULL, or a
+ * static text that says what is wrong. OUT must be cleared in both cases. */
 const char *acme_chain_parse(
 	struct acme_chain *out, const char *pem, const char *name, EVP_PKEY *key);
 void acme_chain_clear(struct acme_chain *chain);

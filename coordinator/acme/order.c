@@ -136,8 +136,8 @@ static void take_renewal_info(struct acme_order *o, const json_t *body)
 	o->step = ACME_INFORMED;
 }
 
-/* For a key that it knows, the CA returns the existing account, so its URL need not be stored. It then ignores the binding, whose
- * key may have been valid only once (section 7.3.1). */
+/* For a key that it knows, the CA returns the existing account, so its URL need not be stored. It
+ * then ignores the binding, whose key may have been valid only once (section 7.3.1). */
 static void register_account(struct acme_order *o)
 {
 	const char *url = member_text_or_empty(o->directory, "newAccount");
@@ -277,8 +277,11 @@ static void take_error(struct acme_order *o, long status, const json_t *body)
 			json_is_true(value_at(o->directory, "meta.externalAccountRequired")));
 
 	if (o->step == ACME_NEW_ORDER && o->certificate_id && status != 429 && status != 503) {
-		/* `replaces` must not prevent a renewal. CAs reject it with various errors: after an interrupted order, for a
-		 * certificate of another account, or for one that they have forgotten. */
+		/*
+		 * `replaces` must not prevent a renewal. CAs reject it with various errors: after
+		 * an interrupted order, for a certificate of another account, or for one that they
+		 * have forgotten.
+		 */
 		mem_set(&o->certificate_id, NULL);
 		place_order(o);
 	} else if (o->step == ACME_ACCOUNT && needs_binding && !o->eab_key) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * The order of one certificate for one host name (RFC 8555, section 7), validated by TLS-ALPN-01 (RFC
- * 8737). It is a state machine without I/O or a clock: it takes a response, and determines the next
- * request. client.c performs the requests.
+ * The order of one certificate for one host name (RFC 8555, section 7), validated by TLS-ALPN-01
+ * (RFC 8737). It is a state machine without I/O or a clock: it takes a response, and determines the
+ * next request. client.c performs the requests.
  *
- * With `query`, it instead reads a certificate's renewal information (RFC 9773), starting from the same
- * directory.
+ * With `query`, it instead reads a certificate's renewal information (RFC 9773), starting from the
+ * same directory.
  */
 #ifndef QUORATE_ACME_ORDER_H
 #define QUORATE_ACME_ORDER_H
@@ -47,8 +47,8 @@ struct acme_setup {
 	EVP_PKEY *account_key, *certificate_key;
 	const char *eab_key_id; /* NULL: no external account binding */
 	EVP_PKEY *eab_key;
-	const char *
-		certificate_id; /* of the certificate that is replaced or queried; may be NULL in an order */
+	/* Of the certificate that is replaced or queried; may be NULL in an order. */
+	const char *certificate_id;
 	bool query;
 };
 
@@ -69,8 +69,8 @@ struct acme_order {
 	int requests;
 	bool query, finalized;
 
-	/* The next request, and the delay before it. At the end, the delay that the CA requests before the
-	 * next order or query. */
+	/* The next request, and the delay before it. At the end, the delay that the CA requests
+	 * before the next order or query. */
 	char *url;
 	json_t *payload;
 	int64_t wait_ms;
@@ -92,7 +92,8 @@ void acme_order_take(struct acme_order *o, const struct acme_response *response)
 /* Ends the order because the request got no response. */
 void acme_order_abort(struct acme_order *o, const char *why);
 
-/* Whether URL, which may be NULL, is an https:// URL without credentials and of a reasonable length. */
+/* Whether URL, which may be NULL, is an https:// URL without credentials and of a reasonable
+ * length. */
 bool acme_is_url(const char *url);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The file acme.json in the state directory, with mode 0600. It is one file so that it is replaced, backed up and copied to a
- * standby as a whole:
+ * The file acme.json in the state directory, with mode 0600. It is one file so that it is replaced,
+ * backed up and copied to a standby as a whole:
  *
  *   {"version": 1, "account_key": PEM, "certificate_key": PEM,
  *    "certificates": {NAME: {"directory": URL, "chain": PEM}},
@@ -23,8 +23,8 @@ struct acme_state { /* all NULL: not loaded */
 	EVP_PKEY *account_key, *certificate_key;
 };
 
-/* Reads the file in FOLDER. If there is none, CREATE makes it with new keys. -1 after writing WHY: OUT is empty, and the file is
- * unchanged. */
+/* Reads the file in FOLDER. If there is none, CREATE makes it with new keys. -1 after writing WHY:
+ * OUT is empty, and the file is unchanged. */
 MUST_CHECK int acme_state_load(
 	struct acme_state *out, const char *folder, bool create, char why[ACME_WHY_SIZE]);
 /* -1 after writing WHY. */

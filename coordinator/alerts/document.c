@@ -300,7 +300,8 @@ static struct open_alert *update_evidence(struct alerts *a, const struct alert_f
 	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
 	bool recheck_timed_out = json_object_get(f->quorum, RECHECK_TIMED_OUT) != NULL;
 
-	/* The next message has to be true, but these members do not make the alert a changed one. */
+	/* The next message has to be true, but these members do not make the alert a changed
+	 * one. */
 	if (alert)
 		set_diagnosis(&alert->doc, f);
 	if (!alert || (!has_new_reason(&alert->doc, f) &&

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The actions that the caller can take now on a monitor or an alert. An action is offered if its request would succeed, and would
- * do what its name says. This file has no rule of its own about refusals: it asks the table of routes for the role, the registry
- * for a dry run, and the alerts for their verbs.
+ * The actions that the caller can take now on a monitor or an alert. An action is offered if its
+ * request would succeed, and would do what its name says. This file has no rule of its own about
+ * refusals: it asks the table of routes for the role, the registry for a dry run, and the alerts
+ * for their verbs.
  */
 #include "coordinator/api/actions.h"
 
@@ -145,7 +146,8 @@ static void offer_start(struct offers *o, const struct silence *s, const struct 
 	json_decref(selector);
 }
 
-/* The silence of M ends only with the last object that covers it, so the caller has to own them all. */
+/* The silence of M ends only with the last object that covers it, so the caller has to own them
+ * all. */
 static void offer_silence(struct offers *o, const struct silence *s, const struct monitor *m)
 {
 	struct registry *registry = o->r->coordinator->registry;

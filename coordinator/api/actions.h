@@ -7,7 +7,8 @@
 
 extern const char *const action_names[]; /* NULL ends them */
 
-/* routes.c: whether the key of R passes the checks of the route with the id OPERATION, which must exist. */
+/* routes.c: whether the key of R passes the checks of the route with the id OPERATION, which must
+ * exist. */
 bool api_permits(const struct api_request *r, const char *operation);
 
 #endif

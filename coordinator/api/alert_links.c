@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The pages that the links in alerts lead to. A browser gets the dashboard. Everything else gets a text, which holds nothing
- * of the alert since no API key was asked for, and says how to see it.
+ * The pages that the links in alerts lead to. A browser gets the dashboard. Everything else gets a
+ * text, which holds nothing of the alert since no API key was asked for, and says how to see it.
  */
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/pages/pages.h"

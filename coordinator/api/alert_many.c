@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Acknowledges several alerts with one request: those that are named, those of selected monitors, and those with the same causes. */
+/* Acknowledges several alerts with one request: those that are named, those of selected monitors,
+ * and those with the same causes. */
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/alerts/acknowledge.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * What people do with one alert: acknowledge, comment, close, reopen. The answer is the alert
- * after the change. While the store fails, the change takes effect in memory, and the request and its
+ * What people do with one alert: acknowledge, comment, close, reopen. The answer is the alert after
+ * the change. While the store fails, the change takes effect in memory, and the request and its
  * repetitions get the status 503.
  */
 #include "coordinator/api/handlers.h"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The audit log: who changed what. Customers see what was done to their own things; the operator's people have no names there.
+ * The audit log: who changed what. Customers see what was done to their own things; the operator's
+ * people have no names there.
  */
 #include "coordinator/api/handlers.h"
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The availability in a period. The ledgers of the monitors are read one after the other, so that neither the store nor the loop is
- * held; then those of monitors that were removed, since the period was theirs, too. Each second counts for the service and
- * the labels that its monitor had then (registry/former.h). core/ledger.c counts.
+ * The availability in a period. The ledgers of the monitors are read one after the other, so that
+ * neither the store nor the loop is held; then those of monitors that were removed, since the
+ * period was theirs, too. Each second counts for the service and the labels that its monitor had
+ * then (registry/former.h). core/ledger.c counts.
  */
 #include "coordinator/api/availability.h"
 
@@ -46,13 +47,15 @@ struct availability_report {
 	struct report_period period;
 	const char *month; /* borrowed from the request; NULL: the period was given otherwise */
 	enum by by;
-	struct availability_reader
-		*reader;    /* gets monitors and objectives; NULL: the groups are the response */
+	/* gets monitors and objectives; NULL: the groups are the response */
+	struct availability_reader *reader;
 	char *organization; /* NULL: all that the caller sees */
 	struct group *groups, *next;
-	json_t *counted; /* the registered monitors that were added, by id; one may be removed meanwhile */
+	/* The registered monitors that were added, by id; one may be removed meanwhile. */
+	json_t *counted;
 
-	/* Monitors that were removed: those of the last answer of the store, the one that is looked at, and its id. */
+	/* Monitors that were removed: those of the last answer of the store, the one that is looked
+	 * at, and its id. */
 	json_t *formers;
 	size_t next_former;
 	struct former_monitor former;
@@ -400,7 +403,8 @@ static bool take_former(struct availability_report *p, const json_t *row)
 	return true;
 }
 
-/* Begins to read the ledger of the next one that is wanted, and asks the store for more when all were looked at. */
+/* Begins to read the ledger of the next one that is wanted, and asks the store for more when all
+ * were looked at. */
 static void look_at_formers(struct availability_report *p)
 {
 	size_t n = json_array_size(p->formers);

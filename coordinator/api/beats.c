@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Jobs report to their heartbeats: a GET, HEAD, POST or PUT of /beat/SECRET, with the event behind it. The body is the output of
- * the job. What programs send that were made for other services is understood, too: ?status=down&msg=….
+ * Jobs report to their heartbeats: a GET, HEAD, POST or PUT of /beat/SECRET, with the event behind
+ * it. The body is the output of the job. What programs send that were made for other services is
+ * understood, too: ?status=down&msg=….
  */
 #include "coordinator/api/handlers.h"
 
@@ -43,7 +44,8 @@ static bool read_event(const char *event, struct job_report *report)
 	return true;
 }
 
-/* As in Uptime Kuma, every status but "up" is a failure. Without a message it is the output, and so explains the alert. */
+/* As in Uptime Kuma, every status but "up" is a failure. Without a message it is the output, and so
+ * explains the alert. */
 static void read_query(const struct api_request *r, struct job_report *report)
 {
 	const char *status = api_query(r, "status"), *message = api_query(r, "msg");
@@ -61,7 +63,8 @@ static void read_query(const struct api_request *r, struct job_report *report)
 	}
 }
 
-/* Whether a chat, a search engine or a browser fetches the URL only because it has seen it. "bot" alone would match jobs, too. */
+/* Whether a chat, a search engine or a browser fetches the URL only because it has seen it. "bot"
+ * alone would match jobs, too. */
 static bool is_preview(const struct api_request *r)
 {
 	static const char *const agents[] = {"Slackbot", "Slack-ImgProxy", "Discordbot",

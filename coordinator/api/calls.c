@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Twilio's requests during a call. A person on the phone cannot repeat a request that has failed, so a key is confirmed also
- * when it is in effect in memory only.
+ * Twilio's requests during a call. A person on the phone cannot repeat a request that has failed,
+ * so a key is confirmed also when it is in effect in memory only.
  */
 #include "coordinator/api/handlers.h"
 
@@ -12,7 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Twilio waits for 15 s. A large outage or an absent database may take longer, and the work then goes on after the response. */
+/* Twilio waits for 15 s. A large outage or an absent database may take longer, and the work then
+ * goes on after the response. */
 #define RESPONSE_MAX_MS 3000
 
 /* The request and a commit may end in either order, so both hold a reference. */
@@ -132,7 +133,8 @@ static void act_on_alerts(struct call *call)
 	call->job = acknowledge_start(c->alerts, c->loop, &request);
 }
 
-/* Twilio also reports the end of calls that are over for us. These get a hang-up, and that is no error. */
+/* Twilio also reports the end of calls that are over for us. These get a hang-up, and that is no
+ * error. */
 static void handle_call(struct api_request *r)
 {
 	const struct callback callback = {.secret = r->params[0],

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Tests a channel before it is stored. The caller can do nothing here that saving and then testing the channel would not permit:
- * the same rules validate it, a value in the place of a secret needs the right to set secrets, and the test is audited.
+ * Tests a channel before it is stored. The caller can do nothing here that saving and then testing
+ * the channel would not permit: the same rules validate it, a value in the place of a secret needs
+ * the right to set secrets, and the test is audited.
  */
 #include "coordinator/api/handlers.h"
 
@@ -22,7 +23,8 @@ static void reply_tried(void *arg, const struct trial_result *result)
 	free(name);
 }
 
-/* The document RC (may be NULL) with CHANNEL in the place of its namesake, or else added; a new reference. */
+/* The document RC (may be NULL) with CHANNEL in the place of its namesake, or else added; a new
+ * reference. */
 static json_t *document_with(const struct receivers *rc, const json_t *channel)
 {
 	json_t *out = rc ? schema_encode(&receivers_schema, SCHEMA_FULL, rc) : json_object(),
@@ -55,7 +57,8 @@ static int check_references(struct api_request *r, struct problems *p)
 	return result;
 }
 
-/* The validators name a field of the document, such as channels[0].from, and the body is the channel alone. */
+/* The validators name a field of the document, such as channels[0].from, and the body is the
+ * channel alone. */
 static void reply_problems(struct api_request *r, struct problems *p)
 {
 	for (size_t i = 0; i < p->n; i++) {
@@ -72,7 +75,8 @@ static void add_name(void *names, const char *member UNUSED, const char *name)
 	json_array_append_new(names, json_string(name));
 }
 
-/* Also a test without stored secrets is recorded, because nothing else shows who has sent a message to its receiver. */
+/* Also a test without stored secrets is recorded, because nothing else shows who has sent a message
+ * to its receiver. */
 static void audit(const struct api_request *r, const struct receivers *rc, const json_t *channel)
 {
 	const struct audited tried = {.what = "channel",

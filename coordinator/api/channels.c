@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Lists and tries channels: those of coordinator.yml, and those of organizations, see receivers.c. */
+/* Lists and tries channels: those of coordinator.yml, and those of organizations, see
+ * receivers.c. */
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/api/keep_open.h"
@@ -29,7 +30,8 @@ static void tried_cb(void *arg, const struct trial_result *result)
 	reply_channel_test(r, r->params[0], result);
 }
 
-/* The whole name of the channel that the address names, a new text: without an organization, it is one of the caller's own. */
+/* The whole name of the channel that the address names, a new text: without an organization, it is
+ * one of the caller's own. */
 static char *whole_name(const struct api_request *r)
 {
 	const char *name = r->params[0], *scope = caller_scope(r);
@@ -123,7 +125,8 @@ struct channel_filter {
 	void *arg;
 };
 
-/* A name without an organization is that of a channel in coordinator.yml, which only keys without a scope see. */
+/* A name without an organization is that of a channel in coordinator.yml, which only keys without a
+ * scope see. */
 static void filter_channel(void *arg, const struct channel_facts *facts)
 {
 	const struct channel_filter *f = arg;
@@ -152,7 +155,8 @@ struct channel_listing {
 	json_t *items;
 };
 
-/* Recipients are secrets or personal data, which only those who may edit the channel can read. The API edits none of coordinator.yml. */
+/* Recipients are secrets or personal data, which only those who may edit the channel can read. The
+ * API edits none of coordinator.yml. */
 static json_t *recipients_json(const struct api_request *r, const struct channel_facts *facts)
 {
 	if (!facts->recipients || !strchr(facts->name, '/') || r->rights < ROLE_EDITOR)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The coordinators that share a database, and how the one that works hands over to another one: it begins to send no more messages, waits
- * until those that are on their way have arrived and everything is committed, and ends its work. Monitors are judged until then.
+ * The coordinators that share a database, and how the one that works hands over to another one: it
+ * begins to send no more messages, waits until those that are on their way have arrived and
+ * everything is committed, and ends its work. Monitors are judged until then.
  */
 #include "coordinator/api/coordinators.h"
 

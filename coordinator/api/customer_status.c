@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* GET /api/v1/status with the key of some organizations: how their own monitors are. Of the coordinator, it has only what a client needs. */
+/* GET /api/v1/status with the key of some organizations: how their own monitors are. Of the
+ * coordinator, it has only what a client needs. */
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/api/reach.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Enrolment keys: created (the text is shown once), listed and revoked. Probes use them in join.c. */
+/* Enrolment keys: created (the text is shown once), listed and revoked. Probes use them in
+ * join.c. */
 #include "coordinator/api/objects.h"
 
 #include "coordinator/door/enrolment_line.h"

@@ -14,7 +14,8 @@ struct first_route;
 struct first_route *first_route_new(
 	struct coordinator *c, struct transaction *t, const json_t *results);
 void first_route_free(struct first_route *f);
-/* Does a small part of the work, and returns false when none is left. T is current, and not entered. */
+/* Does a small part of the work, and returns false when none is left. T is current, and not
+ * entered. */
 bool first_route_step(struct first_route *f);
 
 #endif

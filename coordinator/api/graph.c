@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The history of a monitor in columns, as a chart needs it. The coordinator chooses the step, which bounds the size. */
+/* The history of a monitor in columns, as a chart needs it. The coordinator chooses the step, which
+ * bounds the size. */
 #include "coordinator/api/graph.h"
 
 #include "coordinator/api/http/packed.h"
@@ -13,7 +14,8 @@
 #include <string.h>
 
 #define STEPS_MAX 400
-/* With more spans than this, those of one state are joined if less than this part of the period is between them. */
+/* With more spans than this, those of one state are joined if less than this part of the period is
+ * between them. */
 #define BANDS_EXACT 500
 
 struct graph {
@@ -37,7 +39,8 @@ static void clear(struct listing *base)
 
 /* ---- steps */
 
-/* Steps shorter than an hour are made of single results, which takes longer: they are for two days at most. */
+/* Steps shorter than an hour are made of single results, which takes longer: they are for two days
+ * at most. */
 static int64_t choose_step_s(int64_t period_s, int64_t least_s)
 {
 	static const int64_t steps_s[] = {

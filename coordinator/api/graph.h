@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The data of a monitor's graph. Visitors of a shared graph get the same response, so it names no monitor, target, probe or alert. */
+/* The data of a monitor's graph. Visitors of a shared graph get the same response, so it names no
+ * monitor, target, probe or alert. */
 #ifndef QUORATE_API_GRAPH_H
 #define QUORATE_API_GRAPH_H
 
@@ -14,7 +15,8 @@ struct graph_query {
 };
 /* Responds to R, which may have ?region=. Q is borrowed during the call. */
 void graph_reply(struct api_request *r, const struct graph_query *q);
-/* Replaces the period in Q by ?from= and ?to=, as far as they are given. Returns false after responding with the error. */
+/* Replaces the period in Q by ?from= and ?to=, as far as they are given. Returns false after
+ * responding with the error. */
 bool graph_query_period(struct api_request *r, struct graph_query *q);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The history of one monitor: a row for each region and step, and the states of the monitor. The answer is written, and compressed
- * if the client accepts it, row by row, because it may be long.
+ * The history of one monitor: a row for each region and step, and the states of the monitor. The
+ * answer is written, and compressed if the client accepts it, row by row, because it may be long.
  */
 #include "coordinator/api/http/packed.h"
 #include "coordinator/api/ledger.h"
@@ -73,7 +73,8 @@ static bool query_step(struct api_request *r, int64_t *out_s)
 	return false;
 }
 
-/* Where the steps begin: FROM_S if this is a whole hour and the steps have hours; else the beginning of the step, hour or UTC day. */
+/* Where the steps begin: FROM_S if this is a whole hour and the steps have hours; else the
+ * beginning of the step, hour or UTC day. */
 static int64_t align(int64_t from_s, int64_t step_s)
 {
 	int64_t unit_s = step_s < HOUR_S ? step_s : step_s % DAY_S == 0 ? DAY_S : HOUR_S;

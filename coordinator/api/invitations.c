@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * Invitations: a link that creates an API key and logs a browser in, once. Its secret follows the '#' and is used by a POST, so
- * neither a log nor a link preview sees or spends it.
+ * Invitations: a link that creates an API key and logs a browser in, once. Its secret follows the
+ * '#' and is used by a POST, so neither a log nor a link preview sees or spends it.
  *
- * An invitation is a link (registry/secret_urls.h) that the inviter's key owns, and ends with that key. Its details are
- * {"id", "inviter", "wall", "until", "key"}, where "key" is the body of a POST /keys.
+ * An invitation is a link (registry/secret_urls.h) that the inviter's key owns, and ends with that
+ * key. Its details are {"id", "inviter", "wall", "until", "key"}, where "key" is the body of a POST
+ * /keys.
  */
 #include "coordinator/api/people.h"
 
@@ -219,7 +220,8 @@ static json_t *texts_json(const struct strings *texts)
 	return texts->n ? json_strings(texts) : NULL;
 }
 
-/* Returns KEY within the rights of INVITER, as a new reference, and adds the problems that creating it would have. */
+/* Returns KEY within the rights of INVITER, as a new reference, and adds the problems that creating
+ * it would have. */
 static json_t *check_key(struct registry *registry, const struct api_key *inviter,
 	const json_t *key, struct problems *p)
 {
@@ -371,9 +373,11 @@ static void handle_invitation_delete(struct api_request *r)
 	json_decref(invitation);
 }
 
-/* ---- accepting: the invitation is spent first, so that neither two requests nor a crash can make two keys of it */
+/* ---- accepting: the invitation is spent first, so that neither two requests nor a crash can make
+ * two keys of it */
 
-/* An organization that was registered after the invitation may be another customer with the same name. */
+/* An organization that was registered after the invitation may be another customer with the same
+ * name. */
 static bool names_newer_organization(struct registry *registry, const json_t *invitation)
 {
 	struct id id = id_at(invitation, "id");

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * POST /api/v1/join and /leave, which need no API key. A probe sends the secret of its join string
- * or enrolment key, and the token that it will use. Wrong guesses get the same answer whether the probe exists or
- * not.
+ * or enrolment key, and the token that it will use. Wrong guesses get the same answer whether the
+ * probe exists or not.
  */
 #include "coordinator/api/handlers.h"
 

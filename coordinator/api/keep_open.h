@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Exempts a request from the API's timeout while it waits for work that has a timeout of its own. */
+/* Exempts a request from the API's timeout while it waits for work that has a timeout of its
+ * own. */
 #ifndef QUORATE_API_KEEP_OPEN_H
 #define QUORATE_API_KEEP_OPEN_H
 

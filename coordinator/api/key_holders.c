@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Who holds an API key: a person, a wall screen or a program. The dashboard lists a login together with the person of the receivers
- * whom it belongs to. This is for display only, and grants nothing.
+ * Who holds an API key: a person, a wall screen or a program. The dashboard lists a login together
+ * with the person of the receivers whom it belongs to. This is for display only, and grants
+ * nothing.
  */
 #include "coordinator/api/people.h"
 
@@ -14,7 +15,8 @@ json_t *key_person(struct registry *r, const char *scope, const char *name, cons
 	for (const struct receivers *rc = NULL; (rc = registry_next_receivers(r, rc));) {
 		const struct receiver_person *people = rc->people.item;
 
-		/* The holder of a key for all organizations is on the operator's team, and no customer of the same name. */
+		/* The holder of a key for all organizations is on the operator's team, and no
+		 * customer of the same name. */
 		if (!registry_owns(scope ? scope : ORGANIZATION_DEFAULT, rc->organization))
 			continue;
 		for (size_t i = 0; i < rc->people.n; i++)

@@ -6,7 +6,8 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/reports/ledger_reading.h"
 
-/* A reading for L, which R keeps from now on. It calls DONE with L, or responds that the store cannot be read. */
+/* A reading for L, which R keeps from now on. It calls DONE with L, or responds that the store
+ * cannot be read. */
 struct ledger_reading ledger_reading_for(
 	struct listing *l, struct api_request *r, int64_t now_s, void (*done)(void *listing));
 /* For a reading whose `arg` is a listing: answers that the store cannot be read. */
@@ -16,20 +17,21 @@ void ledger_failed(void *listing);
 struct ledger_walk {
 	struct ledger_reading reading;
 	size_t next; /* span that has no entry yet */
-	int64_t at_s,
-		to_s; /* there are entries until the former; the last one ends at the latter */
+	/* There are entries until the former; the last one ends at the latter. */
+	int64_t at_s, to_s;
 };
 /* The next entry, or the gap before it, as a new reference; NULL: there is none. */
 json_t *ledger_next_entry(struct ledger_walk *w);
 
 /* ---- monitor_past.c */
 typedef void (*monitor_past_fn)(struct api_request *r, const struct id *monitor);
-/* As find_monitor(), but an id also finds a removed monitor. Calls THEN unless the store fails; with NULL if there is
- * none, so that an error in the query is reported first. */
+/* As find_monitor(), but an id also finds a removed monitor. Calls THEN unless the store fails;
+ * with NULL if there is none, so that an error in the query is reported first. */
 void find_monitor_past(struct api_request *r, monitor_past_fn then);
 /* Returns false after responding that there is no such monitor. */
 bool require_monitor(struct api_request *r, const struct id *monitor);
-/* results.c: a stored ROW as a new object: the result itself, with the names of its probe and region. */
+/* results.c: a stored ROW as a new object: the result itself, with the names of its probe and
+ * region. */
 json_t *result_json(struct registry *registry, const json_t *row);
 
 /* ---- history.c */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Converts a spreadsheet's rows to monitors, so that a list means the same in all clients. Nothing is stored or looked up. */
+/* Converts a spreadsheet's rows to monitors, so that a list means the same in all clients. Nothing
+ * is stored or looked up. */
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/lists/list.h"

@@ -8,7 +8,8 @@
 
 #include <string.h>
 
-/* The id of a removed monitor stays, because clients send the list back: without it, the selector would lose its past or widen. */
+/* The id of a removed monitor stays, because clients send the list back: without it, the selector
+ * would lose its past or widen. */
 static json_t *names_of(struct registry *r, const struct coverage *c)
 {
 	json_t *out = json_array();

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The defaults of an organization for its monitors. They are filled in when a monitor is sent, so a stored monitor is complete.
- * What the defaults set is always shown: a monitor that is read and sent again stays the same, whatever the defaults are then.
+ * The defaults of an organization for its monitors. They are filled in when a monitor is sent, so a
+ * stored monitor is complete. What the defaults set is always shown: a monitor that is read and
+ * sent again stays the same, whatever the defaults are then.
  */
 #include "coordinator/api/handlers.h"
 
@@ -53,7 +54,8 @@ void monitor_restate(struct registry *registry, const struct monitor *m, json_t 
 	if (!defaults)
 		return;
 	whole = monitor_encode(m, SCHEMA_REDACT | SCHEMA_FULL);
-	/* Written out, the built-in thresholds would no longer follow the certificate's lifetime. */
+	/* Written out, the built-in thresholds would no longer follow the certificate's
+	 * lifetime. */
 	if (certificate_days_are_default(m->expect))
 		json_object_del(json_object_get(whole, "expect"), "certificate_days");
 	complete = files_complete(defaults, shown); /* without the defaults that do not fit M */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Prepares a monitor from a request for the registry. What was "[redacted]" when it was read stays as it is stored. */
+/* Prepares a monitor from a request for the registry. What was "[redacted]" when it was read stays
+ * as it is stored. */
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/registry/customer_guard.h"
@@ -11,8 +12,10 @@
 
 #define REDACTED "[redacted]"
 
-/* Which item of the list STORED the item IN is, number I of N: the one with its name; without names, the one at its place
- * if no item was added or removed. More than STORED has: none of them. */
+/*
+ * Which item of the list STORED the item IN is, number I of N: the one with its name; without
+ * names, the one at its place if no item was added or removed. More than STORED has: none of them.
+ */
 static size_t same_item(const json_t *in, size_t i, size_t n, const json_t *stored)
 {
 	const json_t *name = json_object_get(in, "name"), *item;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Finds the monitor of a path for the routes that read its past. That stays readable by the id after a removal or a move. */
+/* Finds the monitor of a path for the routes that read its past. That stays readable by the id
+ * after a removal or a move. */
 #include "coordinator/api/ledger.h"
 
 #include "proto/base/mem.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The regions of one monitor: what each finds now, and how many of its checks succeeded in a period. */
+/* The regions of one monitor: what each finds now, and how many of its checks succeeded in a
+ * period. */
 #include "coordinator/api/ledger.h"
 
 #include "coordinator/explain/json.h"

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The report of a month, as a customer receives it. It is made in three passes: the availability of all monitors and objectives;
- * the ledger of each monitor that has a line or may have an outage, and the response times of the lines; the causes of the outages.
+ * The report of a month, as a customer receives it. It is made in three passes: the availability of
+ * all monitors and objectives; the ledger of each monitor that has a line or may have an outage,
+ * and the response times of the lines; the causes of the outages.
  */
 #include "coordinator/api/availability.h"
 #include "coordinator/api/http/packed.h"
@@ -43,7 +44,8 @@ struct monthly_report {
 	const json_t *exclusions; /* its list in reader.exclusions; NULL: none */
 };
 
-/* Takes ITEM into LIST, which is sorted by IS_BEFORE and keeps the first ROWS_MAX. Returns the one that drops out, or NULL. */
+/* Takes ITEM into LIST, which is sorted by IS_BEFORE and keeps the first ROWS_MAX. Returns the one
+ * that drops out, or NULL. */
 static json_t *rank(json_t *list, json_t *item, bool (*is_before)(const json_t *a, const json_t *b))
 {
 	size_t at = json_array_size(list);

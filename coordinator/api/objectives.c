@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Service level objectives: defined, listed with what is left of their error budgets, changed, removed. */
+/* Service level objectives: defined, listed with what is left of their error budgets, changed,
+ * removed. */
 #include "coordinator/api/objects.h"
 
 #include "coordinator/reports/objectives.h"

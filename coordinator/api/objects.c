@@ -14,7 +14,8 @@
 
 #define ETAG_SIZE 24
 
-/* A channel that no route leads to any more still gets its queued messages and recoveries, so it stays guarded until then. */
+/* A channel that no route leads to any more still gets its queued messages and recoveries, so it
+ * stays guarded until then. */
 static void check_guard(const struct coordinator *c, const struct object_type *type,
 	const struct draft *d, struct problems *p)
 {
@@ -59,7 +60,8 @@ struct actor api_actor(const struct api_request *r)
 
 /* ---- conditional requests */
 
-/* A hash of the stored definition without secrets, so that it does not change with computed members. */
+/* A hash of the stored definition without secrets, so that it does not change with computed
+ * members. */
 static void format_etag(const struct object_type *type, const void *object, char etag[ETAG_SIZE])
 {
 	json_t *document = schema_encode(type->schema, SCHEMA_REDACT | SCHEMA_FULL, object);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A viewer may export. So only monitors, status pages and objectives are named, and all other objects are counted. */
+/* A viewer may export. So only monitors, status pages and objectives are named, and all other
+ * objects are counted. */
 #include "coordinator/api/omissions.h"
 
 #include "coordinator/registry/coverage.h"
@@ -91,7 +92,8 @@ static void add_monitor(json_t *found, struct registry *r, const struct register
 	add(found, "inline credentials", has_inline_credentials(m), owner, m->name);
 	add(found, "pauses", registry_longest_pause(entry) != NULL, owner, m->name);
 	add(found, "sources of monitors", m->source != NULL, owner, m->name);
-	/* A coordinator that has no probes yet chooses regions, which may give the monitor fewer seats. */
+	/* A coordinator that has no probes yet chooses regions, which may give the monitor fewer
+	 * seats. */
 	add(found, "automatic failure domains",
 		m->quorum.domain == DOMAIN_AUTO && registry_seat_domain(r, m) > DOMAIN_REGION,
 		owner, m->name);

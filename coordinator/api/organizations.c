@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Organizations, each with what an operator wants to see of it in the morning: how many monitors, probes and keys it has, and
- * the worst state of a monitor. Those that are not registered, but have monitors, are listed, too.
+ * Organizations, each with what an operator wants to see of it in the morning: how many monitors,
+ * probes and keys it has, and the worst state of a monitor. Those that are not registered, but have
+ * monitors, are listed, too.
  */
 #include "coordinator/api/objects.h"
 
@@ -265,7 +266,8 @@ static void handle_organization_put(struct api_request *r)
 	json_decref(in);
 }
 
-/* The objects that are in the way are no errors in a field, so clients must not show a field's name with them. */
+/* The objects that are in the way are no errors in a field, so clients must not show a field's name
+ * with them. */
 static void reply_obstacles(struct api_request *r, struct problems *p)
 {
 	for (size_t i = 0; i < p->n; i++)

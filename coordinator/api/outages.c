@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The outages in the ledger of one monitor. The reason is that of the outage's alert, or else that of a failed check. */
+/* The outages in the ledger of one monitor. The reason is that of the outage's alert, or else that
+ * of a failed check. */
 #include "coordinator/api/ledger.h"
 
 #include "coordinator/explain/audience.h"

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * GET /api/v1/overview/figures: what a list shows of each monitor beside its state. A page asks for the rows that it shows, and for
- * all monitors only to sort them. The ledgers are read in small batches, so that neither the store nor the loop is held.
+ * GET /api/v1/overview/figures: what a list shows of each monitor beside its state. A page asks for
+ * the rows that it shows, and for all monitors only to sort them. The ledgers are read in small
+ * batches, so that neither the store nor the loop is held.
  */
 #include "coordinator/api/ledger.h"
 
@@ -178,7 +179,8 @@ static bool next_monitors(struct listing *l)
 			f->slots[f->n_slots++].filter.monitor = entry->m.id;
 		else if (entry)
 			add_item(f, entry, NULL);
-		/* Only neighbours in the registry share a query, so that it reads no ledgers of other monitors. */
+		/* Only neighbours in the registry share a query, so that it reads no ledgers of
+		 * other monitors. */
 		if (!entry || f->n_ids > 0 || i + 1 == AT_ONCE) {
 			ledger_read_range(
 				f->slots + asked, f->n_slots - asked, now_s - PERIOD_S, now_s);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* People: what is stored about one, and forgetting it. People are known by the names that keys, contacts, receivers and comments give them. */
+/* People: what is stored about one, and forgetting it. People are known by the names that keys,
+ * contacts, receivers and comments give them. */
 #include "coordinator/api/people.h"
 
 #include "coordinator/registry/object.h"
@@ -144,7 +145,8 @@ static void forget_cb(void *arg, enum store_error error UNUSED, const json_t *li
 	subscribers_forget(c->statuspages, person, b);
 	alerts_rename_person(c->alerts, person, SOMEBODY);
 	store_rename_person(b, person, SOMEBODY);
-	/* Memory has changed, so a second attempt would not find the objects that have to be stored. */
+	/* Memory has changed, so a second attempt would not find the objects that have to be
+	 * stored. */
 	store_submit(c->store, b, STORE_EVENTUALLY, reply_revoked, r);
 }
 

@@ -7,8 +7,8 @@
 
 /* ---- keys.c */
 /*
- * BODY, which asks for a key, limited to the organizations and the lifetime of CREATOR; a new reference. *INHERITS_EXPIRY
- * says whether the creator's expiry was added.
+ * BODY, which asks for a key, limited to the organizations and the lifetime of CREATOR; a new
+ * reference. *INHERITS_EXPIRY says whether the creator's expiry was added.
  */
 json_t *key_request_within(const struct api_key *creator, const json_t *body, bool *inherits_expiry,
 	struct problems *p);
@@ -31,7 +31,8 @@ void invitations_forget(
 #define KEY_PURPOSE_PERSON "personal login"
 #define KEY_PURPOSE_SCREEN "wall screen"
 
-/* The person of the receivers who holds a key with SCOPE, NAME and OWNER (may be NULL), as a new "ORGANIZATION/NAME"; NULL: none. */
+/* The person of the receivers who holds a key with SCOPE, NAME and OWNER (may be NULL), as a new
+ * "ORGANIZATION/NAME"; NULL: none. */
 json_t *key_person(struct registry *r, const char *scope, const char *name, const char *owner);
 /* Adds "holder" and "person" to OUT. */
 void key_describe_holder(const struct coordinator *c, const struct api_key *key, json_t *out);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The planner decides, as it would for a real alert. For a customer the operator's channels count, too, since somebody is notified
- * then; but nothing else is disclosed about them. Dashboards poll the status, so the operator's count is reused until its sources change.
+ * The planner decides, as it would for a real alert. For a customer the operator's channels count,
+ * too, since somebody is notified then; but nothing else is disclosed about them. Dashboards poll
+ * the status, so the operator's count is reused until its sources change.
  */
 #include "coordinator/api/reach.h"
 
@@ -19,7 +20,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Monitors in one step. Tasks take turns, so with fewer the response would wait for the walks of the verdicts. */
+/* Monitors in one step. Tasks take turns, so with fewer the response would wait for the walks of
+ * the verdicts. */
 #define STRIDE    16
 #define NAMED_MAX 20
 

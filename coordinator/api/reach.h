@@ -5,7 +5,8 @@
 
 #include "coordinator/api/handlers.h"
 
-/* Takes STATUS, adds that member, at once or in later turns of the loop, and responds with it. May replace the context of R. */
+/* Takes STATUS, adds that member, at once or in later turns of the loop, and responds with it. May
+ * replace the context of R. */
 void reach_reply(struct api_request *r, json_t *status);
 
 #endif

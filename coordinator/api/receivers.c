@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The receivers of organizations: their channels, groups, routes and rotas. Each organization has one document with all of them, which
- * is read and replaced as a whole. And who would be notified of an alert.
+ * The receivers of organizations: their channels, groups, routes and rotas. Each organization has
+ * one document with all of them, which is read and replaced as a whole. And who would be notified
+ * of an alert.
  */
 #include "coordinator/api/objects.h"
 
@@ -148,7 +149,8 @@ static void handle_receivers_put(struct api_request *r)
 		reply_dry(r);
 }
 
-/* The routes of the operator and of a provider are not the business of a key that does not own them. */
+/* The routes of the operator and of a provider are not the business of a key that does not own
+ * them. */
 static struct planner_routing *routing_for(const struct api_request *r, const char *organization,
 	const struct receivers *rc, int64_t wall_ms)
 {
@@ -200,7 +202,8 @@ static void handle_receivers_consequences(struct api_request *r)
 		reply_invalid(r, &problems);
 		return;
 	}
-	/* The channels are not validated, because the secrets of a new one are stored only if the user goes on. */
+	/* The channels are not validated, because the secrets of a new one are stored only if the
+	 * user goes on. */
 	if (registry_put(registry, &(struct actor){.scope = caller_scope(r)}, &put, &problems, NULL,
 		    NULL) == -1) {
 		reply_invalid(r, &problems);
@@ -314,7 +317,8 @@ static void handle_receivers_preview(struct api_request *r)
 	schema_clear(&routed_monitor_schema, &m);
 }
 
-/* The document of an alert lacks the operator's channels, because customers get it. An organization sees its own channels only. */
+/* The document of an alert lacks the operator's channels, because customers get it. An organization
+ * sees its own channels only. */
 static void alert_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct api_request *r = arg;

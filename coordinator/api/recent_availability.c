@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The availability of one monitor in the last 1, 7, 30 and 90 days, counted as in reports: excluded times are left out. */
+/* The availability of one monitor in the last 1, 7, 30 and 90 days, counted as in reports: excluded
+ * times are left out. */
 #include "coordinator/api/ledger.h"
 
 #include "coordinator/explain/json.h"

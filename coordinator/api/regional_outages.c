@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The regional outages of one monitor. The roll-ups show the hours with failed checks. Only those in
- * which an outage may begin or end are then read by the minute, from single results.
+ * The regional outages of one monitor. The roll-ups show the hours with failed checks. Only those
+ * in which an outage may begin or end are then read by the minute, from single results.
  */
 #include "coordinator/api/ledger.h"
 

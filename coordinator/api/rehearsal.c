@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads the results of a monitor, page by page, and plays them in a thread, because a week of them takes longer than the loop may
- * stand still.
+ * Reads the results of a monitor, page by page, and plays them in a thread, because a week of them
+ * takes longer than the loop may stand still.
  */
 #include "coordinator/api/rehearsal.h"
 
@@ -53,7 +53,8 @@ static void release(void *arg)
 	free(re);
 }
 
-/* ---- votes. Response times and the days of certificates are judged anew; for all else, what the probes have said holds. */
+/* ---- votes. Response times and the days of certificates are judged anew; for all else, what the
+ * probes have said holds. */
 
 static uint8_t judge_time(const struct threshold_ms *limits, int64_t took_ms)
 {
@@ -118,7 +119,8 @@ static void add_row(struct played_votes *p, const struct monitor *m, const json_
 	json_decref(result);
 }
 
-/* A probe that was removed has a failure domain of its own, unless it was enrolled with a key that still exists. */
+/* A probe that was removed has a failure domain of its own, unless it was enrolled with a key that
+ * still exists. */
 static uint64_t domain_of(struct registry *registry, const struct id *id, enum failure_domain level)
 {
 	const struct probe *p = registry_probe_by_id(registry, id);

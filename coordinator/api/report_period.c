@@ -52,7 +52,8 @@ static bool query_period(struct api_request *r, struct period *out)
 	       query_part(r, "to", period_parse_to, bounds, out);
 }
 
-/* If only one bound is a date, their order depends on the time zone. The period is refused if it is empty in every zone. */
+/* If only one bound is a date, their order depends on the time zone. The period is refused if it is
+ * empty in every zone. */
 static bool is_reversed(const struct period *p)
 {
 	int64_t from_ms = p->from.value * (p->from.kind == BOUND_DAY ? DAY_MS : 1),

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * On-call schedules. Rotas are registered with the other receivers of an organization (receivers.c). This file has the shifts that
- * follow from them, and the changes that people make by themselves: a take-over, its cancellation, and a new address for the calendar.
+ * On-call schedules. Rotas are registered with the other receivers of an organization
+ * (receivers.c). This file has the shifts that follow from them, and the changes that people make
+ * by themselves: a take-over, its cancellation, and a new address for the calendar.
  */
 #include "coordinator/api/handlers.h"
 
@@ -50,7 +51,8 @@ struct found {
 	const struct rota *rota;
 };
 
-/* The rota that the address names: ORGANIZATION/NAME, or one of the caller's own organization. False after answering 404. */
+/* The rota that the address names: ORGANIZATION/NAME, or one of the caller's own organization.
+ * False after answering 404. */
 static bool find_rota(struct api_request *r, struct found *out)
 {
 	const char *name = r->params[0], *slash = strchr(name, '/'), *scope = caller_scope(r);
@@ -153,7 +155,8 @@ static void taken_over_cb(void *arg, enum store_error error, const struct id *id
 		api_reply_json(r, 200, rota_json(&f));
 }
 
-/* LIST without the take-overs that ended long ago. Other exceptions are part of the rota's definition, which a file may hold. */
+/* LIST without the take-overs that ended long ago. Other exceptions are part of the rota's
+ * definition, which a file may hold. */
 static void forget_old(json_t *list)
 {
 	int64_t before_wall_ms = clock_wall_ms() - KEPT_MS, to_wall_ms;
@@ -166,7 +169,8 @@ static void forget_old(json_t *list)
 	}
 }
 
-/* The document of the organization, to be changed; a new reference. *EXCEPTIONS is the list of the rota in it. */
+/* The document of the organization, to be changed; a new reference. *EXCEPTIONS is the list of the
+ * rota in it. */
 static json_t *editable(const struct found *f, json_t **exceptions)
 {
 	json_t *document = schema_encode(&receivers_schema, SCHEMA_FULL, f->receivers);
@@ -225,7 +229,8 @@ static const struct rota_exception *find_take_over(
 	return NULL;
 }
 
-/* A running take-over ends now instead of being removed, so the calendar still shows who was on call. */
+/* A running take-over ends now instead of being removed, so the calendar still shows who was on
+ * call. */
 static void handle_rota_cancel(struct api_request *r)
 {
 	int64_t now_wall_ms = clock_wall_ms();

@@ -9,8 +9,8 @@
 extern const struct schema routed_monitor_schema;
 
 /*
- * Decodes IN with the defaults of ORGANIZATION. The caller clears OUT with this schema, also after a
- * failure.
+ * Decodes IN with the defaults of ORGANIZATION. The caller clears OUT with this schema, also after
+ * a failure.
  */
 MUST_CHECK int routed_monitor_decode(struct registry *r, const char *organization, const json_t *in,
 	struct monitor *out, struct problems *p);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Secrets: named values for the credentials of monitors. They are written and never read: no route
- * and no error shows a value. With the key of an organization, NAME means its secret ORGANIZATION/NAME.
+ * and no error shows a value. With the key of an organization, NAME means its secret
+ * ORGANIZATION/NAME.
  */
 #include "coordinator/api/objects.h"
 
@@ -23,7 +24,8 @@ static bool sees(const struct api_request *r, const char *name)
 	return registry_owns_named(caller_scope(r), name, ORGANIZATION_DEFAULT);
 }
 
-/* The whole name of the secret that the address names; NULL: the caller does not see it. A new text. */
+/* The whole name of the secret that the address names; NULL: the caller does not see it. A new
+ * text. */
 static char *whole_name(const struct api_request *r)
 {
 	const char *name = r->params[0], *scope = caller_scope(r);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* /api/v1/sessions: everybody lists and ends the sessions of their own key, and an admin those of the keys that it manages. */
+/* /api/v1/sessions: everybody lists and ends the sessions of their own key, and an admin those of
+ * the keys that it manages. */
 #include "coordinator/api/people.h"
 
 #include "coordinator/api/http/cookie.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Shared graphs: created, listed and revoked with a key, and viewed without one. Each view reads the store, so each link has a rate
- * limit, and only a few views of all links are served at a time.
+ * Shared graphs: created, listed and revoked with a key, and viewed without one. Each view reads
+ * the store, so each link has a rate limit, and only a few views of all links are served at a time.
  */
 #include "coordinator/api/graph.h"
 #include "coordinator/api/objects.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The incidents of status pages, which the API calls notices. Each change responds with the whole page. */
+/* The incidents of status pages, which the API calls notices. Each change responds with the whole
+ * page. */
 #include "coordinator/api/status_pages.h"
 
 #include "coordinator/alerts/shown_cause.h"
@@ -80,7 +81,8 @@ static void handle_delete(struct api_request *r)
 	save(r, page, &problems);
 }
 
-/* M, and WITH_CAUSE the caller's other monitors that share its cause. The caller frees the array. */
+/* M, and WITH_CAUSE the caller's other monitors that share its cause. The caller frees the
+ * array. */
 static const struct monitor **list_affected(
 	const struct api_request *r, const struct monitor *m, bool with_cause, size_t *n)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Status pages: how people define them, with an API key; and what visitors get, without one. Visitors get copies of
- * files that are made once for all of them (coordinator/statuspages).
+ * Status pages: how people define them, with an API key; and what visitors get, without one.
+ * Visitors get copies of files that are made once for all of them (coordinator/statuspages).
  */
 #include "coordinator/api/status_pages.h"
 
@@ -70,7 +70,8 @@ static json_t *page_json(struct api_request *r, const void *object, bool listed)
 		if (listed)
 			continue;
 		coverage_describe(r->coordinator->registry, &about, json_array_get(components, i));
-		/* Clients send components back as they got them, and the schema refuses unknown members. */
+		/* Clients send components back as they got them, and the schema refuses unknown
+		 * members. */
 		json_object_del(json_array_get(components, i), "covered");
 		json_object_del(json_array_get(components, i), "warnings");
 		/* The components of a notice are names, which select no monitors. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Subscriptions to status pages. Mail scanners open the links in mails, so only a POST changes a subscription. */
+/* Subscriptions to status pages. Mail scanners open the links in mails, so only a POST changes a
+ * subscription. */
 #include "coordinator/api/objects.h"
 
 #include "coordinator/api/people.h"

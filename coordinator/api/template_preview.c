@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Shows what a channel would send about an alert, with its own templates or with others that are being written. Nothing is sent. */
+/* Shows what a channel would send about an alert, with its own templates or with others that are
+ * being written. Nothing is sent. */
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/messages/notification_template.h"
@@ -100,7 +101,8 @@ static void alert_cb(void *arg, enum store_error error UNUSED, const json_t *lis
 		answer(arg, alert);
 }
 
-/* The request with what it leaves out from its channel; a new reference. NULL: the caller has no such channel. */
+/* The request with what it leaves out from its channel; a new reference. NULL: the caller has no
+ * such channel. */
 static json_t *complete(const struct api_request *r)
 {
 	const char *channel = json_string_value(json_object_get(r->body, "channel"));

@@ -22,7 +22,8 @@ static void set_vote(
 			verdict_names[verdict], "detail", detail));
 }
 
-/* Each step overrides the ones before it. A region without a suitable probe has no seat, so it counts only if M names it. */
+/* Each step overrides the ones before it. A region without a suitable probe has no seat, so it
+ * counts only if M names it. */
 json_t *trial_votes_new(
 	struct registry *registry, const struct monitor *m, const struct trial *trial)
 {

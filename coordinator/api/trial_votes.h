@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The results of a trial as one vote for each region, with the monitor's quorum for that many regions. As with seats, registered
- * probes determine the regions, so a region that is not asked or does not respond never makes the quorum smaller.
+ * The results of a trial as one vote for each region, with the monitor's quorum for that many
+ * regions. As with seats, registered probes determine the regions, so a region that is not asked or
+ * does not respond never makes the quorum smaller.
  */
 #ifndef QUORATE_API_TRIAL_VOTES_H
 #define QUORATE_API_TRIAL_VOTES_H

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The planner decides, as it would for a real outage. The hours of routes make the result depend on the time, so it runs for now and
- * for each start and end of such hours in the coming week.
+ * The planner decides, as it would for a real outage. The hours of routes make the result depend on
+ * the time, so it runs for now and for each start and end of such hours in the coming week.
  */
 #include "coordinator/api/unreached.h"
 
@@ -200,7 +200,8 @@ static void unreached_free(void *arg)
 	free(u);
 }
 
-/* The organization itself, and those that its routes cover as their provider. Only these can lose a recipient. */
+/* The organization itself, and those that its routes cover as their provider. Only these can lose a
+ * recipient. */
 static json_t *affected(const struct api_request *r, const char *organization)
 {
 	struct registry *registry = r->coordinator->registry;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Counts the monitors that notify somebody now, and would notify nobody after a change of receivers. */
+/* Counts the monitors that notify somebody now, and would notify nobody after a change of
+ * receivers. */
 #ifndef QUORATE_API_UNREACHED_H
 #define QUORATE_API_UNREACHED_H
 
@@ -17,7 +18,8 @@ void instants_init(struct instants *at);
 /* RC may be NULL. */
 void instants_add_hours(struct instants *at, const struct receivers *rc);
 
-/* Responds with the list CONSEQUENCES, which is taken, and with those of CHANGED for monitors. CHANGED is copied. */
+/* Responds with the list CONSEQUENCES, which is taken, and with those of CHANGED for monitors.
+ * CHANGED is copied. */
 void unreached_reply(struct api_request *r, const struct receivers *changed, json_t *consequences);
 
 #endif

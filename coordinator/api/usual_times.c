@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The usual response times of a monitor, from which alert.unusual derives its limits. They exist whether it is on or not. */
+/* The usual response times of a monitor, from which alert.unusual derives its limits. They exist
+ * whether it is on or not. */
 #include "coordinator/api/ledger.h"
 
 #include "coordinator/explain/json.h"

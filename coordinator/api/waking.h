@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The member "waking" of a monitor's explanation. A caller gets only the recipients that it may read. */
+/* The member "waking" of a monitor's explanation. A caller gets only the recipients that it may
+ * read. */
 #ifndef QUORATE_API_WAKING_H
 #define QUORATE_API_WAKING_H
 

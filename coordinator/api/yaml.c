@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Converts between YAML and JSON for clients that have no YAML library, such as the dashboard. A text then means the same there
- * as in `quorate apply`. Nothing is stored or looked up.
+ * Converts between YAML and JSON for clients that have no YAML library, such as the dashboard. A
+ * text then means the same there as in `quorate apply`. Nothing is stored or looked up.
  */
 #include "coordinator/api/handlers.h"
 
@@ -86,7 +86,8 @@ static void add_problem(void *problems, int line, int column, const char *path, 
 		problems_add(problems, path, "%s", message);
 }
 
-/* Reports ERRORS, which another operation has found in the parsed value, at their places in the text. */
+/* Reports ERRORS, which another operation has found in the parsed value, at their places in the
+ * text. */
 static void locate(struct parsing *p, const json_t *errors)
 {
 	for (size_t i = 0; i < json_array_size(errors) && i < PROBLEMS_MAX; i++) {

@@ -23,7 +23,8 @@
 #include <unistd.h>
 
 #define PARTIAL ".partial"
-/* Each of several backups has this file. It gives their order, because a wrong clock may have chosen their names. */
+/* Each of several backups has this file. It gives their order, because a wrong clock may have
+ * chosen their names. */
 #define NUMBER "number"
 
 /* -1: said why; 1: there is none. */
@@ -92,7 +93,8 @@ static void say_keys(const char *folder, bool secret_key, bool link_key)
 		       "state.key (and door.key, unless the probes join again) from elsewhere.\n");
 }
 
-/* Removes a backup, or what an earlier attempt has left behind, and only files that a backup writes. */
+/* Removes a backup, or what an earlier attempt has left behind, and only files that a backup
+ * writes. */
 static void remove_backup(const char *folder)
 {
 	for (size_t i = 0; i <= backup_files_n; i++) {
@@ -118,7 +120,8 @@ static int write_number(const char *folder, long number)
 	return rc;
 }
 
-/* Makes the name of FOLDER durable, before older backups are removed. A directory that may only be written cannot be synced. */
+/* Makes the name of FOLDER durable, before older backups are removed. A directory that may only be
+ * written cannot be synced. */
 static int sync_parent(const char *folder)
 {
 	char *parent = mem_printf("%s/..", folder);
@@ -223,7 +226,8 @@ static struct earlier *list_earlier(const char *folder, size_t *n)
 	return list;
 }
 
-/* Makes the backup FOLDER. Then removes the oldest ones beyond o->keep, and whatever an interrupted attempt has left behind. */
+/* Makes the backup FOLDER. Then removes the oldest ones beyond o->keep, and whatever an interrupted
+ * attempt has left behind. */
 static int make_next(
 	const struct coordinator_conf *conf, const struct backup_options *o, const char *folder)
 {

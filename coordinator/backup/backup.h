@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The commands quorate-coordinator backup, restore and check. A backup is a directory with a snapshot of
- * the coordinator: its databases and keys, its configuration, and the accompanying files that a new
- * machine needs.
+ * The commands quorate-coordinator backup, restore and check. A backup is a directory with a
+ * snapshot of the coordinator: its databases and keys, its configuration, and the accompanying
+ * files that a new machine needs.
  */
 #ifndef QUORATE_COORDINATOR_BACKUP_H
 #define QUORATE_COORDINATOR_BACKUP_H
@@ -31,7 +31,8 @@ struct backup_options {
 	bool replace;
 };
 
-/* Each prints what it did and found on standard output, errors on standard error, and returns the exit status. */
+/* Each prints what it did and found on standard output, errors on standard error, and returns the
+ * exit status. */
 int backup_make(const struct coordinator_conf *conf, const struct backup_options *o);
 int backup_check(const struct coordinator_conf *conf, const struct backup_options *o);
 int backup_restore(const struct coordinator_conf *conf, const struct backup_options *o);
@@ -45,14 +46,16 @@ int backup_main(int argc, char **argv);
 char *backup_own_path(const struct coordinator_conf *conf, const struct backup_file *file);
 /* The store's directory, borrowed; NULL: the store is in memory. */
 const char *backup_store_folder(const struct coordinator_conf *conf);
-/* Copies a small file with mode 0600. Returns 1 if FROM does not exist, or -1 after printing the error. */
+/* Copies a small file with mode 0600. Returns 1 if FROM does not exist, or -1 after printing the
+ * error. */
 int backup_copy_file(const char *from, const char *to);
 /* The same, but TO appears atomically, and belongs to the owner of its directory. */
 int backup_replace_file(const char *from, const char *to);
 int backup_sync(const char *folder);
 /* Gives PATH, which root has made, to the owner of FOLDER. Returns -1 after printing the error. */
 int backup_give_away(const char *path, const char *folder);
-/* Takes the coordinator's lock of the directory STORE. Returns its descriptor, or -1 after printing the error. */
+/* Takes the coordinator's lock of the directory STORE. Returns its descriptor, or -1 after printing
+ * the error. */
 int backup_lock(const char *store);
 bool backup_is_there(const char *path);
 /* Prints "quorate-coordinator: …" on standard error, and returns -1. */
@@ -64,8 +67,8 @@ int backup_fail_directory(const char *path);
 const char *backup_failure(void);
 
 /* ---- describe.c */
-/* Reads and prints the contents of FOLDER. Returns -1 after printing an error if something is damaged.
- * DOOR is the location of door.key. */
+/* Reads and prints the contents of FOLDER. Returns -1 after printing an error if something is
+ * damaged. DOOR is the location of door.key. */
 int backup_describe(const char *folder, const char *door, bool *secret_key, bool *link_key);
 
 #endif

@@ -71,7 +71,8 @@ static bool is_recorded(const struct coordinator_conf *conf, const char *prepare
 	return found;
 }
 
-/* One rotation shows in the keys. After more, only the certificates give the order, because each rotation makes one. */
+/* One rotation shows in the keys. After more, only the certificates give the order, because each
+ * rotation makes one. */
 static bool is_later(const struct door_files *a, const struct door_files *b)
 {
 	if (text_same(a->pin, b->pin) || text_same(a->next_pin, b->pin))

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Chooses the door's keys for a restore. The probes do not go back in time with the state: they trust only the keys of the last rotation. */
+/* Chooses the door's keys for a restore. The probes do not go back in time with the state: they
+ * trust only the keys of the last rotation. */
 #ifndef QUORATE_COORDINATOR_BACKUP_DOOR_KEYS_H
 #define QUORATE_COORDINATOR_BACKUP_DOOR_KEYS_H
 
@@ -18,7 +19,8 @@ struct door_keys {
 	char pin[PIN_SIZE]; /* of the key that the probes trust, as far as is known */
 };
 
-/* PREPARED has the files of the backup and state.key. Removes those of the door that must not be put into place. */
+/* PREPARED has the files of the backup and state.key. Removes those of the door that must not be
+ * put into place. */
 void door_keys_choose(
 	const struct coordinator_conf *conf, const char *prepared, struct door_keys *out);
 

@@ -112,7 +112,8 @@ int backup_lock(const char *store)
 
 /* ---- copying */
 
-/* Whether root would follow a link that somebody else has made, to a file that is not theirs to read. */
+/* Whether root would follow a link that somebody else has made, to a file that is not theirs to
+ * read. */
 static bool is_foreign_link(const char *path)
 {
 	struct stat st;

@@ -47,7 +47,8 @@ static int import_folder(const struct coordinator_conf *conf, const char *folder
 	return 0;
 }
 
-/* ---- back to SQLite. The new store is made in a folder of its own, and is moved into place when it is complete. */
+/* ---- back to SQLite. The new store is made in a folder of its own, and is moved into place when
+ * it is complete. */
 
 /* In the order in which they are moved: state.db, without which nothing starts, comes last. */
 static const char *const databases[] = {"results.db-wal", "results.db", "state.db-wal", "state.db"};
@@ -101,7 +102,8 @@ static int move_in(const char *prepared, const char *store, const char *name)
 	return rc;
 }
 
-/* The key is that of the store's folder, or else the one that the coordinator has used with PostgreSQL. */
+/* The key is that of the store's folder, or else the one that the coordinator has used with
+ * PostgreSQL. */
 static int prepare(const struct coordinator_conf *conf, const char *address, const char *prepared)
 {
 	char *key_file = mem_printf("%s/state.key", backup_store_folder(conf));

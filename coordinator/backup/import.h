@@ -5,7 +5,8 @@
 
 #include "coordinator/backup/backup.h"
 
-/* O->folder is the location of the store on SQLite. Prints what was copied, or an error; returns the exit status. */
+/* O->folder is the location of the store on SQLite. Prints what was copied, or an error; returns
+ * the exit status. */
 int import_run(const struct coordinator_conf *conf, const struct backup_options *o);
 
 #endif

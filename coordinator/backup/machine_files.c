@@ -16,7 +16,8 @@
 #define EXAMPLE       "/usr/share/quorate-coordinator/coordinator.yml"
 #define PROBE_EXAMPLE "/usr/share/quorate-probe/probe.yml"
 
-/* Makes the folders above PATH that are missing, each with MODE despite the umask: the coordinator must get through those of root. */
+/* Makes the folders above PATH that are missing, each with MODE despite the umask: the coordinator
+ * must get through those of root. */
 static int make_folders(const char *path, size_t from, mode_t mode)
 {
 	char *copy = mem_strdup(path);
@@ -140,8 +141,11 @@ static bool same_content(const char *a, const char *b)
 	return x == y;
 }
 
-/* The unit's drop-ins are root's, and systemd wants them to be readable by all, as probe.yml is. The configuration
- * is root's, and the coordinator's group may read it. The coordinator owns its secrets. */
+/*
+ * The unit's drop-ins are root's, and systemd wants them to be readable by all, as probe.yml is.
+ * The configuration is root's, and the coordinator's group may read it. The coordinator owns its
+ * secrets.
+ */
 static int give(const char *part, const char *path, bool is_config, const struct stat *owner)
 {
 	bool is_public = strcmp(path, LOCAL_PROBE_CONFIG) == 0 ||

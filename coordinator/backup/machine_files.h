@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * What a new machine needs beside the coordinator's state: coordinator.yml, the files that it names
- * by an absolute path (certificates, secrets of channels), and the drop-ins of the unit. In a backup
- * they stand below files/, each under its whole path.
+ * by an absolute path (certificates, secrets of channels), and the drop-ins of the unit. In a
+ * backup they stand below files/, each under its whole path.
  */
 #ifndef QUORATE_COORDINATOR_MACHINE_FILES_H
 #define QUORATE_COORDINATOR_MACHINE_FILES_H
@@ -24,9 +24,9 @@ void machine_files_remove(const char *folder);
 struct machine_files {
 	struct strings placed;    /* it was absent */
 	struct strings different; /* it has another content here, and stays */
-	struct strings
-		displaced; /* also in `placed`; the previous file has the suffix MACHINE_ASIDE */
-	bool displaces;    /* set by the caller: the files here are those of another installation */
+	/* Also in `placed`; the previous file has the suffix MACHINE_ASIDE. */
+	struct strings displaced;
+	bool displaces; /* set by the caller: the files here are those of another installation */
 	struct local_probe probe;
 	bool lacks_probe_config; /* the backup's probe.yml is left to the operator */
 };

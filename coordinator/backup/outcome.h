@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * How the regular backups are: the command `backup --keep` writes down what came of it, in a file of
- * the state folder, and the coordinator reads it every few seconds. So a backup that fails, and one that
- * was not made at all, is reported like every other trouble of the coordinator.
+ * How the regular backups are: the command `backup --keep` writes down what came of it, in a file
+ * of the state folder, and the coordinator reads it every few seconds. So a backup that fails, and
+ * one that was not made at all, is reported like every other trouble of the coordinator.
  */
 #ifndef QUORATE_BACKUP_OUTCOME_H
 #define QUORATE_BACKUP_OUTCOME_H

@@ -123,7 +123,8 @@ static void print_probe(
 void remaining_print(const struct coordinator_conf *conf, const struct backup_options *o,
 	const struct machine_files *files, enum door_keys_source door, const json_t *revocations)
 {
-	/* A container has the default configuration file too. The directory is the test of sd_booted(3). */
+	/* A container has the default configuration file too. The directory is the test of
+	 * sd_booted(3). */
 	bool has_unit = o->of_unit && backup_is_there("/run/systemd/system");
 
 	for (size_t i = 0; i < files->placed.n; i++)

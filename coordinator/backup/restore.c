@@ -2,8 +2,8 @@
 /*
  * The command restore. Everything is prepared and checked beside the files that it will replace.
  * While the files change places, a mark keeps the coordinator from starting, so that an interrupted
- * restore is noticed and not run. On a new machine the configuration and the files that belong to it
- * come first, since they say where the state is kept.
+ * restore is noticed and not run. On a new machine the configuration and the files that belong to
+ * it come first, since they say where the state is kept.
  */
 #include "coordinator/backup/backup.h"
 
@@ -151,8 +151,8 @@ static int prepare_admin_key(struct restore *r)
 }
 
 /*
- * An intact results.db stays in place, since it is usually newer than the backup, and gets the history that only the backup has. One without any
- * content gives way to that of the backup.
+ * An intact results.db stays in place, since it is usually newer than the backup, and gets the
+ * history that only the backup has. One without any content gives way to that of the backup.
  */
 static int keep_results(struct restore *r)
 {
@@ -216,7 +216,8 @@ static int prepare(struct restore *r)
 	return keep_results(r) == 0 ? backup_sync(r->prepared) : -1;
 }
 
-/* Keys may be on another disk than the store. Then rename() reports EXDEV even if FROM does not exist. */
+/* Keys may be on another disk than the store. Then rename() reports EXDEV even if FROM does not
+ * exist. */
 static int move(const char *from, const char *to)
 {
 	if (rename(from, to) == 0 || errno == ENOENT)
@@ -333,7 +334,8 @@ static int check_source(const struct backup_options *o)
 	return rc == 0 ? 0 : backup_fail("%s: %s", o->folder, why);
 }
 
-/* Whether the backup is about to replace another installation of the unit. A container's configuration belongs to its host. */
+/* Whether the backup is about to replace another installation of the unit. A container's
+ * configuration belongs to its host. */
 static bool displaces_installation(const struct restore *r)
 {
 	if (!r->o->replace || !r->o->of_unit || geteuid() != 0 || backup_is_there(r->aside) ||
@@ -350,8 +352,8 @@ static bool displaces_installation(const struct restore *r)
 }
 
 /*
- * Puts into place what this machine lacks beside the state. The configuration is read again then: it
- * may name another folder for the state.
+ * Puts into place what this machine lacks beside the state. The configuration is read again then:
+ * it may name another folder for the state.
  */
 static int restore_machine(struct restore *r, struct machine_files *files)
 {

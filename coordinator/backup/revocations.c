@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * What the replaced state lacks is only reported: the restore may be meant to undo the removal, or the backup may be the newer of
- * the two.
+ * What the replaced state lacks is only reported: the restore may be meant to undo the removal, or
+ * the backup may be the newer of the two.
  */
 #include "coordinator/backup/revocations.h"
 

@@ -36,7 +36,8 @@ static bool print_answer(const struct release *release, struct store_level deman
 	return false;
 }
 
-/* Whether only the RECORDED version keeps RELEASE out, although the content needs no more than LOWEST_VERSION. */
+/* Whether only the RECORDED version keeps RELEASE out, although the content needs no more than
+ * LOWEST_VERSION. */
 static bool needs_lowering(
 	const struct release *release, struct store_level recorded, int lowest_version)
 {
@@ -58,7 +59,8 @@ struct state_copy {
 	struct archive_facts facts;
 };
 
-/* The highest number need not be the newest copy: it may be left from before an earlier rollback. */
+/* The highest number need not be the newest copy: it may be left from before an earlier
+ * rollback. */
 static struct state_copy find_newest_copy(const char *store, const struct release *release)
 {
 	struct state_copy newest = {0}, next;
@@ -94,7 +96,8 @@ static bool is_in_use(const char *store)
 	return in_use;
 }
 
-/* 0.5.0 and older read neither the log nor the staged results. This version reads the converted ones too. */
+/* 0.5.0 and older read neither the log nor the staged results. This version reads the converted
+ * ones too. */
 static int convert_results(const char *store, const struct release *release)
 {
 	int64_t n = release->reads.min_version <= SINCE_0_5_0 ? archive_count_unsettled(store) : 0;

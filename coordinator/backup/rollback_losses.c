@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Compares the objects of two states. The audit log would not do: it expires, and a restore replaces it. */
+/* Compares the objects of two states. The audit log would not do: it expires, and a restore
+ * replaces it. */
 #include "coordinator/backup/rollback.h"
 
 #include "coordinator/store/sql.h"

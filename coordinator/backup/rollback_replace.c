@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * rollback --replace. The newer state is on the disk as a backup before one rename replaces it, so an interrupted command can be
- * repeated. As in a restore, revoked probes stay revoked, and no event number is used twice.
+ * rollback --replace. The newer state is on the disk as a backup before one rename replaces it, so
+ * an interrupted command can be repeated. As in a restore, revoked probes stay revoked, and no
+ * event number is used twice.
  */
 #include "coordinator/backup/rollback.h"
 
@@ -79,7 +80,8 @@ static int prepare_copy(
 	return archive_renumber(prepared, clock_wall_ms(), why) == 0 ? 0 : backup_fail("%s", why);
 }
 
-/* SQLite would apply a remaining log to the other database. It deletes the log when the last connection closes, as ours has. */
+/* SQLite would apply a remaining log to the other database. It deletes the log when the last
+ * connection closes, as ours has. */
 static int move_state_in(const char *prepared, const char *store, const char *saved)
 {
 	char *from = mem_printf("%s/state.db", prepared), *to = mem_printf("%s/state.db", store);

@@ -229,7 +229,8 @@ bool business_hours_parse(const char *text, struct business_hours *out)
 	return false;
 }
 
-/* Appends the part of W that is in WITHIN to the N windows of LIST, none of which begins later. Returns their new number. */
+/* Appends the part of W that is in WITHIN to the N windows of LIST, none of which begins later.
+ * Returns their new number. */
 static size_t append_window(struct window *list, size_t n, struct window w, struct window within)
 {
 	if (w.from_wall_ms < within.from_wall_ms)

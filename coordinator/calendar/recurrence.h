@@ -23,7 +23,8 @@ struct recurrence {
 	struct strings every; /* words, see recurrence_check_day */
 	int minute;           /* of the day */
 	int64_t for_ms;
-	/* for_ms is elapsed time instead, as work needs it. Whole days still last until the same time of day, if that is later. */
+	/* for_ms is elapsed time instead, as work needs it. Whole days still last until the same
+	 * time of day, if that is later. */
 	bool elapsed;
 	const char *zone;
 	int64_t from_wall_ms, to_wall_ms; /* windows begin in [from, to); negative: no bound */
@@ -37,8 +38,8 @@ struct window {
  * none, or its zone is not known here. */
 bool recurrence_window(const struct recurrence *r, int64_t wall_ms, struct window *out);
 
-/* The day at WALL_MS by a clock in ZONE, as days since 1970-01-01; and the instant at which such a clock shows MINUTE of DAY, by the
- * rules above. A zone that is not known here is taken for UTC. */
+/* The day at WALL_MS by a clock in ZONE, as days since 1970-01-01; and the instant at which such a
+ * clock shows MINUTE of DAY, by the rules above. A zone that is not known here is taken for UTC. */
 int64_t recurrence_day(const char *zone, int64_t wall_ms);
 int64_t recurrence_instant(const char *zone, int64_t day, int minute);
 

@@ -46,8 +46,9 @@ static void release(void *zone)
 }
 
 /*
- * GLib shares a zone while it has a reference. Otherwise it reads the file and computes centuries of transitions, and callers open a zone
- * for each date. So the zones are kept, but only for a minute, after which an update of the files takes effect.
+ * GLib shares a zone while it has a reference. Otherwise it reads the file and computes centuries
+ * of transitions, and callers open a zone for each date. So the zones are kept, but only for a
+ * minute, after which an update of the files takes effect.
  */
 static struct zone *open_shared(const char *name)
 {

@@ -53,7 +53,8 @@ void alert_snapshot_files_each(
 	closedir(dir);
 }
 
-/* The loop must not wait for the disk during an outage, so there is no fsync(): the copies on other coordinators cover a power failure. */
+/* The loop must not wait for the disk during an outage, so there is no fsync(): the copies on other
+ * coordinators cover a power failure. */
 void alert_snapshot_file_write(const char *folder, const char *alert, const char *text)
 {
 	char *path = mem_printf("%s/%s", folder, alert);

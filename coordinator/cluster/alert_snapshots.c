@@ -25,7 +25,8 @@
 struct snapshot {
 	char alert[ID_TEXT_SIZE];
 	char *text;
-	/* Each text that is to be replicated gets the next version. 0: it came from another coordinator. */
+	/* Each text that is to be replicated gets the next version. 0: it came from another
+	 * coordinator. */
 	int64_t first_version, version;
 	bool ours;    /* the alert is in this run, and its commit is under way */
 	bool checked; /* the store was queried for it in this pass */
@@ -38,9 +39,9 @@ struct peer {
 	char address[RUNS_ADDRESS_SIZE]; /* "": this entry is unused */
 	struct partner *partner;
 	struct snapshot_link *link; /* NULL: nothing is being sent */
-	int64_t version,
-		sent_version; /* the newest version that the peer has, and the newest being sent */
-	bool failed;          /* the last attempt failed */
+	/* The newest version that the peer has, and the newest being sent. */
+	int64_t version, sent_version;
+	bool failed; /* the last attempt failed */
 	int64_t sent_at_ms;
 	int64_t retry_at_ms;
 };
@@ -84,7 +85,8 @@ static bool alert_of(const json_t *document, char alert[ID_TEXT_SIZE])
 	return true;
 }
 
-/* Stores DOCUMENT in memory, at the end of the list. NULL: it is not a snapshot, or exceeds a size limit. */
+/* Stores DOCUMENT in memory, at the end of the list. NULL: it is not a snapshot, or exceeds a size
+ * limit. */
 static struct snapshot *cache_snapshot(
 	struct alert_snapshots *m, const json_t *document, bool *changed)
 {

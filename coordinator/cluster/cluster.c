@@ -195,7 +195,8 @@ static void handle_eviction(struct cluster *m)
 	m->runs = NULL;
 }
 
-/* Applies the lease's decision. The response to the next beat shows whether this run has become active. */
+/* Applies the lease's decision. The response to the next beat shows whether this run has become
+ * active. */
 static void apply_lease_decision(struct cluster *m)
 {
 	struct lease_moves moves;
@@ -206,7 +207,8 @@ static void apply_lease_decision(struct cluster *m)
 		m->beat_at_once = true;
 }
 
-/* A standby loads the shared files, and the active coordinator stores them. At a takeover they are loaded once more first. */
+/* A standby loads the shared files, and the active coordinator stores them. At a takeover they are
+ * loaded once more first. */
 static void sync_shared_files(struct cluster *m, bool works)
 {
 	int64_t now_ms = clock_now_ms();
@@ -224,7 +226,8 @@ static void update_role(struct cluster *m, bool owner)
 
 	if (works && !owner)
 		postgres_end_replaced();
-	/* The door of a new installation makes its keys after the takeover. Without them a successor would lock the probes out. */
+	/* The door of a new installation makes its keys after the takeover. Without them a
+	 * successor would lock the probes out. */
 	if (works != owner || m->beats++ % FILES_BEATS == 0 ||
 		(works && atomic_load(&m->keys_stored_at_ms) == 0))
 		sync_shared_files(m, works);
@@ -412,7 +415,8 @@ void cluster_forget(struct cluster *m)
 	m->changed = NULL;
 }
 
-/* Returns whether the thread has ended. If it is blocked on the database, it is detached and keeps M, since the process is about to exit. */
+/* Returns whether the thread has ended. If it is blocked on the database, it is detached and keeps
+ * M, since the process is about to exit. */
 static bool end_thread(struct cluster *m)
 {
 	int64_t until_ms = clock_now_ms() + JOIN_TIMEOUT_MS;

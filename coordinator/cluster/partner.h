@@ -14,7 +14,8 @@ void partner_free(struct partner *p);
 void partner_set(struct partner *p, const char *address);
 /* Returns false if no address is set, or its name is not resolved yet. */
 bool partner_find(void *partner, struct sockaddr_storage *out, socklen_t *size_bytes);
-/* The address that partner_find() returned at FOUND_AT_MS has failed. It returns the name's next address from now on. */
+/* The address that partner_find() returned at FOUND_AT_MS has failed. It returns the name's next
+ * address from now on. */
 void partner_failed(void *partner, int64_t found_at_ms);
 
 #endif

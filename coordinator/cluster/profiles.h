@@ -11,8 +11,8 @@
 
 /*
  * Reads the profiles of all runs, and updates that of this run, whose settings have the JSON text
- * DIGESTS. Returns the JSON text {ADDRESS: {"settings", "clock_ms"}}, which the caller frees, or NULL
- * if the database has failed.
+ * DIGESTS. Returns the JSON text {ADDRESS: {"settings", "clock_ms"}}, which the caller frees, or
+ * NULL if the database has failed.
  */
 char *profiles_exchange(struct runs *runs, const char *address, const char *digests);
 

@@ -10,7 +10,8 @@
 
 /* {KEY: digest}, as a new reference. Each channel has a key of its own, "channels.NAME". */
 json_t *settings_digests(const struct coordinator_conf *conf);
-/* The keys in which two such objects differ, as a new list. Keys of only one version are skipped. */
+/* The keys in which two such objects differ, as a new list. Keys of only one version are
+ * skipped. */
 json_t *settings_differences(const json_t *ours, const json_t *theirs);
 
 #endif

@@ -11,7 +11,8 @@
 
 #define TEXT_MAX (2 << 20)
 
-/* The present key and the next one, for which each coordinator makes the certificate itself, and the state of ACME. */
+/* The present key and the next one, for which each coordinator makes the certificate itself, and
+ * the state of ACME. */
 static const char *const names[SHARED_FILES] = {"door.key", "door.next.key", "acme.json"};
 #define REQUIRED_FILES 2
 

@@ -16,7 +16,8 @@ struct shared_files {
 	char *text[SHARED_FILES]; /* as last seen in the database; NULL: not seen yet */
 };
 void shared_files_clear(struct shared_files *f);
-/* Puts files that have changed into the database. Returns whether the database has all files now. */
+/* Puts files that have changed into the database. Returns whether the database has all files
+ * now. */
 bool shared_files_upload(struct shared_files *f, struct runs *runs);
 /* Copies files that have changed in the database. Returns whether there were any. */
 bool shared_files_download(struct shared_files *f, struct runs *runs);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Standby mode: another coordinator is active on the same database, and this one waits to take over. */
+/* Standby mode: another coordinator is active on the same database, and this one waits to take
+ * over. */
 #ifndef QUORATE_STAND_BY_H
 #define QUORATE_STAND_BY_H
 
@@ -22,7 +23,8 @@ MUST_CHECK enum stand_by_turn stand_by(struct coordinator *c, const struct store
 
 #define STANDBY_MISSING_MS 60000 /* longer than a restart takes */
 
-/* While this coordinator is active: sets its standby_problem, and calls changed() when that changes. */
+/* While this coordinator is active: sets its standby_problem, and calls changed() when that
+ * changes. */
 struct standby_watch {
 	struct coordinator *c;
 	void (*changed)(void *arg);

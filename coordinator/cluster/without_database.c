@@ -15,7 +15,8 @@
 /* Lets tests shorten the time after which outages are notified from memory. */
 #define TEST_SETTING "QUORATE_TEST_WITHOUT_DATABASE_MS"
 
-/* When the database last worked: its last response to a beat, or the first of the failing commits if that is earlier. */
+/* When the database last worked: its last response to a beat, or the first of the failing commits
+ * if that is earlier. */
 static int64_t database_ok_at_ms(struct without_database *w, int64_t now_ms)
 {
 	int64_t at_ms = now_ms - (clock_boot_ms() - cluster_acknowledged_at_ms(w->c->cluster));
@@ -44,7 +45,8 @@ static void notify_outage_cb(
 			notify_tell_from_memory(c->notify, alert);
 		return;
 	}
-	/* The snapshot goes first, so that no receiver knows of a case that a failover would lose. */
+	/* The snapshot goes first, so that no receiver knows of a case that a failover would
+	 * lose. */
 	if (confirmed || alert_snapshots_have(w->snapshots, alert))
 		alert_snapshots_record(w->snapshots, alerts_snapshot(c->alerts, monitor));
 	if (confirmed && alert_snapshots_are_replicated(w->snapshots, alert))

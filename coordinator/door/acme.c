@@ -82,7 +82,8 @@ static void save(struct door_acme *a)
 	memcpy(a->state_problem, why, sizeof(why));
 }
 
-/* Installs the certificate in PEM for H. Returns NULL, or a static string that says why H is unchanged. */
+/* Installs the certificate in PEM for H. Returns NULL, or a static string that says why H is
+ * unchanged. */
 static const char *install(struct door_acme *a, struct host *h, const char *pem, bool is_new)
 {
 	struct acme_chain chain;
@@ -232,7 +233,8 @@ static void update_renewal_window(struct host *h, struct acme_window w, const ch
 		log_quote(explanation_url ? explanation_url : ""));
 }
 
-/* A failed query leaves the schedule as it is, and is not reported as a problem: the certificate is renewed anyway. */
+/* A failed query leaves the schedule as it is, and is not reported as a problem: the certificate is
+ * renewed anyway. */
 static void handle_renewal_info(struct host *h, const struct acme_order *query)
 {
 	h->query_failures = query->temporary ? h->query_failures + 1 : 0;
@@ -266,7 +268,8 @@ static void done_cb(void *arg, const struct acme_order *order)
 	review_problem(a, h);
 }
 
-/* The name may resolve to the standby, so the challenge is replicated to it like the certificates. */
+/* The name may resolve to the standby, so the challenge is replicated to it like the
+ * certificates. */
 static int64_t challenge_cb(void *arg, const char *key_authorization)
 {
 	struct door_acme *a = arg;
@@ -397,7 +400,8 @@ static void sync_hosts(struct door_acme *a, const struct coordinator_conf *conf)
 	json_decref(names);
 }
 
-/* Nothing is ordered while the file cannot be written, since the certificate would be lost at the next start. */
+/* Nothing is ordered while the file cannot be written, since the certificate would be lost at the
+ * next start. */
 static void review_cb(void *arg)
 {
 	struct door_acme *a = arg;
@@ -421,7 +425,8 @@ static void review_cb(void *arg)
 
 /* ---- starting and stopping */
 
-/* The active coordinator is the only writer of the file, so it reads the file once. A standby reads each new copy. */
+/* The active coordinator is the only writer of the file, so it reads the file once. A standby reads
+ * each new copy. */
 static void load_state(struct door_acme *a, const struct coordinator_conf *conf)
 {
 	bool standby = a->door->handover != NULL;

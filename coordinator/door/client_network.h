@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The key for limits per client: an IPv4 address, or an IPv6 network of 64 bits, which one customer usually has. */
+/* The key for limits per client: an IPv4 address, or an IPv6 network of 64 bits, which one customer
+ * usually has. */
 #ifndef QUORATE_CLIENT_NETWORK_H
 #define QUORATE_CLIENT_NETWORK_H
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * Which certificate a client sees if it requests no particular one. Such clients are plain curl commands, and the
- * heartbeat scripts, logins and probes of versions up to 0.2. They fail when that certificate changes,
- * so the operator is warned first. An empty file in the state directory records that the door had a
- * public certificate, because --check-config and a restart do not know the former configuration.
+ * Which certificate a client sees if it requests no particular one. Such clients are plain curl
+ * commands, and the heartbeat scripts, logins and probes of versions up to 0.2. They fail when that
+ * certificate changes, so the operator is warned first. An empty file in the state directory
+ * records that the door had a public certificate, because --check-config and a restart do not know
+ * the former configuration.
  */
 #include "coordinator/door/internal.h"
 

@@ -61,7 +61,8 @@ static bool is_stranger(const struct visitor *v)
 }
 
 /*
- * Links are not counted, since all probes of a region may share one address. Reverse proxies that have not sent their PROXY header yet are not counted either.
+ * Links are not counted, since all probes of a region may share one address. Reverse proxies that
+ * have not sent their PROXY header yet are not counted either.
  */
 int64_t door_count_from(const struct door *d, const struct in6_addr *address)
 {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Counts the messages in a link's bytes without decoding them. Undocumented: nanomsg's manual does not describe the
- * framing of ipc://, which the link carries. Test: join in tests/e2e. */
+/* Counts the messages in a link's bytes without decoding them. Undocumented: nanomsg's manual does
+ * not describe the framing of ipc://, which the link carries. Test: join in tests/e2e. */
 #include "coordinator/door/internal.h"
 
 #include "quorate/limits.h"

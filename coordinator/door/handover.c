@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Proxies an API client to the active coordinator: TLS, a preface, and then the client's bytes unchanged. */
+/* Proxies an API client to the active coordinator: TLS, a preface, and then the client's bytes
+ * unchanged. */
 #include "coordinator/door/handover.h"
 
 #include "coordinator/door/internal.h"

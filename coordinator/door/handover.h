@@ -19,7 +19,8 @@ struct coordinator;
 struct door;
 
 struct handover {
-	/* Finds the door of the active coordinator. False: none is active, or its name cannot be resolved now. */
+	/* Finds the door of the active coordinator. False: none is active, or its name cannot be
+	 * resolved now. */
 	bool (*find)(void *arg, struct sockaddr_storage *out, socklen_t *size_bytes);
 	/* The address that find() returned at FOUND_AT_MS does not respond. */
 	void (*failed)(void *arg, int64_t found_at_ms);

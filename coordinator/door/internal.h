@@ -44,7 +44,8 @@ MUST_CHECK int door_tls_load_own(struct door_tls *tls, const struct coordinator_
 /* The same for the operator's certificate, if CONF names one. -1 after writing WHY. */
 MUST_CHECK int door_tls_load_public(
 	struct door_tls *tls, const struct coordinator_conf *conf, char why[DOOR_WHY_SIZE]);
-/* A context for LEAF, its ISSUERS (may be NULL) and KEY, to which it takes references. NULL: OpenSSL rejects them. */
+/* A context for LEAF, its ISSUERS (may be NULL) and KEY, to which it takes references. NULL:
+ * OpenSSL rejects them. */
 SSL_CTX *door_tls_context(
 	struct door_tls *tls, X509 *leaf, STACK_OF(X509) * issuers, EVP_PKEY *key);
 void door_tls_clear(struct door_tls *tls);
@@ -77,15 +78,17 @@ struct file_stamp { /* all 0: there is no file */
 };
 struct public_certificate {
 	struct timer timer;
-	struct file_stamp loaded[2],
-		seen[2];             /* certificate and key: when last loaded; at the last poll */
+	/* certificate and key: when last loaded; at the last poll */
+	struct file_stamp loaded[2], seen[2];
 	char problem[DOOR_WHY_SIZE]; /* why the files are not in use; "": they are */
 };
 void public_certificate_start(struct door *d);
 void public_certificate_stop(struct door *d);
-/* Loads the operator's certificate. Returns -1 after logging the error; the old one then stays in use. */
+/* Loads the operator's certificate. Returns -1 after logging the error; the old one then stays in
+ * use. */
 int public_certificate_load(struct door *d, const struct coordinator_conf *conf);
-/* Reloads files that have changed, once they are unchanged between two polls. Called every few seconds. */
+/* Reloads files that have changed, once they are unchanged between two polls. Called every few
+ * seconds. */
 void public_certificate_poll(struct door *d);
 /* Records whether CONF has a public certificate, for door_warn_of_change(). */
 void default_certificate_record(const struct coordinator_conf *conf);
@@ -102,24 +105,27 @@ bool unpinned_has(struct unpinned *d, const struct in6_addr *address);
 void unpinned_add(struct unpinned *d, const struct in6_addr *address);
 void unpinned_remove(struct unpinned *d, const struct in6_addr *address);
 
-/* ---- splice.c: forwards bytes between two bufferevents, buffering at most SPLICE_MAX_BYTES in each */
+/* ---- splice.c: forwards bytes between two bufferevents, buffering at most SPLICE_MAX_BYTES in
+ * each */
 
 #define SPLICE_MAX_BYTES ((size_t)256 * 1024)
 
 struct splice {
 	struct bufferevent *near, *far; /* borrowed */
-	bool half_close; /* an end of file on NEAR is passed on to FAR, which may continue to send */
+	/* An end of file on NEAR is passed on to FAR, which may continue to send. */
+	bool half_close;
 	bool near_ended, far_ended;
 	bool held; /* nothing is read from NEAR for now */
 	/* Inspects the input of NEAR before it is forwarded; may be NULL. Returns false if it
 	 * has ended the visitor, which frees S. */
 	bool (*meter)(void *arg, struct evbuffer *in);
-	/* Both are called at most once, from a callback of NEAR or FAR: `ending` when FAR has ended and
-	 * its last bytes still have to reach NEAR, `done` when nothing is left to do. */
+	/* Both are called at most once, from a callback of NEAR or FAR: `ending` when FAR has ended
+	 * and its last bytes still have to reach NEAR, `done` when nothing is left to do. */
 	void (*ending)(void *arg), (*done)(void *arg);
 	void *arg;
 };
-/* Sets the callbacks of NEAR and FAR, and forwards what they have already read. False: METER has ended the visitor. */
+/* Sets the callbacks of NEAR and FAR, and forwards what they have already read. False: METER has
+ * ended the visitor. */
 bool splice_start(struct splice *s);
 /* Pauses or resumes reading from NEAR. */
 void splice_hold(struct splice *s, bool held);
@@ -133,8 +139,8 @@ struct frames {
 	size_t n_head;
 	uint64_t left; /* bytes that remain of the current message */
 };
-/* How many messages begin in these N bytes, which follow those of the last call; -1: no framing, or a message that is
- * larger than MESSAGE_MAX_BYTES. */
+/* How many messages begin in these N bytes, which follow those of the last call; -1: no framing, or
+ * a message that is larger than MESSAGE_MAX_BYTES. */
 MUST_CHECK int64_t frames_count(struct frames *f, const unsigned char *bytes, size_t n);
 
 /* ---- visitor.c */
@@ -167,8 +173,11 @@ struct visitor {
 	struct splice splice;
 	struct timer deadline;
 	int64_t handover_at_ms; /* when a standby began to connect `far` */
-	/* The client's address. Behind a front (HAProxy, nginx) it is the front's own until `front` has
-	 * read the client's from the PROXY header; `front` is NULL for clients that come directly. */
+	/*
+	 * The client's address. Behind a front (HAProxy, nginx) it is the front's own until `front`
+	 * has read the client's from the PROXY header; `front` is NULL for clients that come
+	 * directly.
+	 */
 	struct in6_addr address;
 	struct proxyproto *front;
 	/* The name of our own end of `far`: the API looks the client's address up by it. */
@@ -210,12 +219,15 @@ void visitor_rejected_certificate(struct visitor *v, bool uses_ca);
 /* The text of its address, in a static buffer. */
 const char *visitor_address(const struct visitor *v);
 
-/* Connects to the unix socket at PATH. NULL: nothing listens there, its backlog is full, or file descriptors are short. */
+/* Connects to the unix socket at PATH. NULL: nothing listens there, its backlog is full, or file
+ * descriptors are short. */
 struct bufferevent *visitor_connect(struct visitor *v, const char *path);
-/* Starts forwarding between `near` and `far`. PHASE: LINKED or API. METER as in struct splice. False: V has been freed. */
+/* Starts forwarding between `near` and `far`. PHASE: LINKED or API. METER as in struct splice.
+ * False: V has been freed. */
 bool visitor_splice(
 	struct visitor *v, enum visitor_phase phase, bool (*meter)(void *arg, struct evbuffer *in));
-/* Sends SIZE_BYTES as the final response. The visitor ends, counted as WHY, when the peer closes or after a timeout. */
+/* Sends SIZE_BYTES as the final response. The visitor ends, counted as WHY, when the peer closes or
+ * after a timeout. */
 void visitor_leave(struct visitor *v, const void *response, size_t size_bytes, enum door_end why);
 
 /* ---- door.c */
@@ -232,7 +244,8 @@ void door_set_former_ports(struct door *d, const struct strings *ports);
 /* ---- link.c: a link, from its handshake to its splice */
 
 void link_await_preface(struct visitor *v);
-/* Reads a preface, or the response to one, from FROM. Returns its size; 0: it is incomplete; -1: it is too long. */
+/* Reads a preface, or the response to one, from FROM. Returns its size; 0: it is incomplete; -1: it
+ * is too long. */
 int link_read_line(struct bufferevent *from, char line[PREFACE_MAX_BYTES]);
 /* Called at the deadline of a link: ends it if its peer has been silent for too long. */
 void link_check_silence(struct visitor *v);

@@ -85,8 +85,8 @@ char *enrolment_line(const struct join_place *place, const struct join_who *who)
 }
 
 /*
- * A joining probe asks for the door's own certificate. Probes up to version 0.2 do not, and are shown
- * the operator's certificate if there is one. Its key is among the pins only for them.
+ * A joining probe asks for the door's own certificate. Probes up to version 0.2 do not, and are
+ * shown the operator's certificate if there is one. Its key is among the pins only for them.
  */
 void coordinator_set_join(struct coordinator *c)
 {

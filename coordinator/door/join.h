@@ -37,8 +37,9 @@ struct join_who { /* borrowed */
 char *join_place_line(const struct join_place *place, const struct join_who *who);
 
 /*
- * Joining is the one route without a key. A network (client_network.h) may call it JOIN_BURST times at once and then
- * JOIN_PER_SECOND times; all networks together JOIN_ALL_…. The limiter remembers the JOIN_CALLERS_MAX newest networks.
+ * Joining is the one route without a key. A network (client_network.h) may call it JOIN_BURST times
+ * at once and then JOIN_PER_SECOND times; all networks together JOIN_ALL_…. The limiter remembers
+ * the JOIN_CALLERS_MAX newest networks.
  */
 #define JOIN_BURST          50
 #define JOIN_PER_SECOND     5

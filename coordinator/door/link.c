@@ -162,7 +162,8 @@ static void write_accepted(struct visitor *v)
 	bufferevent_write(v->near, line, (size_t)size);
 }
 
-/* A loopback address is that of a tunnel or a proxy, unless the probe runs here, which its host shows. */
+/* A loopback address is that of a tunnel or a proxy, unless the probe runs here, which its host
+ * shows. */
 static void note_source(const struct visitor *v)
 {
 	bool is_loopback = IN6_IS_ADDR_LOOPBACK(&v->address) ||
@@ -189,8 +190,8 @@ static void accept_link(struct visitor *v)
 	if (!visitor_splice(v, VISITOR_LINKED, meter))
 		return;
 	timer_set(&v->deadline, SILENT_MS);
-	if (fleet_wait_ms(f, v->probe_key) >
-		0) /* a new connection does not cancel the debt of the old one */
+	/* A new connection does not cancel the debt of the old one. */
+	if (fleet_wait_ms(f, v->probe_key) > 0)
 		link_hold(v, fleet_wait_ms(f, v->probe_key));
 }
 
@@ -219,8 +220,8 @@ static void near_gone_cb(struct bufferevent *near, short what UNUSED, void *arg)
 	struct visitor *v = arg;
 
 	if (v->phase == VISITOR_PREFACE && evbuffer_get_length(bufferevent_get_input(near)) == 0)
-		visitor_rejected_certificate(
-			v, false); /* a probe compares the pin after the handshake */
+		/* A probe compares the pin after the handshake. */
+		visitor_rejected_certificate(v, false);
 	visitor_end(v, DOOR_END_CLOSED);
 }
 

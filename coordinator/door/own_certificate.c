@@ -114,7 +114,8 @@ static EVP_PKEY *make_key(const char *path)
 	return NULL;
 }
 
-/* Reads the key from the file, or generates it if there is no file and MAY_MAKE. Returns NULL after logging the error with REMEDY. */
+/* Reads the key from the file, or generates it if there is no file and MAY_MAKE. Returns NULL after
+ * logging the error with REMEDY. */
 static EVP_PKEY *ensure_key(const char *path, bool may_make, const char *remedy)
 {
 	int error = access(path, R_OK) == 0 ? 0 : errno;

@@ -12,7 +12,8 @@
 #include <stddef.h>
 
 #define PROXYPROTO_V1_MAX 107 /* with CR LF */
-/* Of version 2: addresses, and what a front may add about the client, its certificate for example. */
+/* Of version 2: addresses, and what a front may add about the client, its certificate for
+ * example. */
 #define PROXYPROTO_MAX 4096
 
 enum proxyproto_state {
@@ -28,7 +29,8 @@ struct proxyproto {
 	struct in6_addr client; /* IPv4: mapped */
 };
 
-/* How many of the next N bytes, DATA, may be consumed: at least 1, unless the header is complete or bad. */
+/* How many of the next N bytes, DATA, may be consumed: at least 1, unless the header is complete or
+ * bad. */
 size_t proxyproto_wants(const struct proxyproto *p, const unsigned char *data, size_t n);
 /* Consumes N bytes, at most as many as proxyproto_wants() has returned. */
 enum proxyproto_state proxyproto_feed(struct proxyproto *p, const unsigned char *data, size_t n);

@@ -56,8 +56,8 @@ void snapshot_link_receive(struct visitor *v)
 struct snapshot_link {
 	struct bufferevent *far;
 	struct timer deadline;
-	char pin[PIN_SIZE],
-		next_pin[PIN_SIZE];          /* of the own door; the other one has the same keys */
+	/* Of the own door; the other one has the same keys. */
+	char pin[PIN_SIZE], next_pin[PIN_SIZE];
 	char preface[PREFACE_MAX_BYTES + 1]; /* secret */
 	char *line;
 	snapshot_sent_fn done;
@@ -108,8 +108,8 @@ static void event_cb(struct bufferevent *far, short what, void *arg)
 	struct snapshot_link *l = arg;
 
 	if (!(what & BEV_EVENT_CONNECTED) || !handover_is_partner(far, l->pin, l->next_pin)) {
-		timer_set(
-			&l->deadline, 0); /* this may be a call from within snapshot_link_start() */
+		/* This may be a call from within snapshot_link_start(). */
+		timer_set(&l->deadline, 0);
 		bufferevent_setcb(far, NULL, NULL, NULL, NULL);
 		return;
 	}

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
  * The door's TLS settings, and which certificate a client sees. Only version 1.3 is spoken, without
- * tickets, since probes connect rarely and a stranger then costs less. The operator may permit 1.2 to
- * clients that see the operator's certificate, because callbacks of receivers may know nothing newer.
+ * tickets, since probes connect rarely and a stranger then costs less. The operator may permit 1.2
+ * to clients that see the operator's certificate, because callbacks of receivers may know nothing
+ * newer.
  *
  * There are two certificates. Probes pin the key of the one that the door made for itself, so they
- * see this one, whatever happens to the other. The operator's certificate ("door.certificate") is for
- * everybody else: browsers, receivers' callbacks and clients of the API, which verify against a CA.
- * With ACME, each host name has such a certificate, and the server name (SNI) selects it. A client of
- * the API that pins the door's key asks for it, by its pin (pin_ask()) or by the name DOOR_OWN_NAME.
+ * see this one, whatever happens to the other. The operator's certificate ("door.certificate") is
+ * for everybody else: browsers, receivers' callbacks and clients of the API, which verify against a
+ * CA. With ACME, each host name has such a certificate, and the server name (SNI) selects it. A
+ * client of the API that pins the door's key asks for it, by its pin (pin_ask()) or by the name
+ * DOOR_OWN_NAME.
  */
 #include "coordinator/door/internal.h"
 
@@ -159,7 +161,8 @@ static bool is_readable(const char *path, char why[DOOR_WHY_SIZE])
 	return false;
 }
 
-/* A context with the certificate and key of these files, and the key's pin; NULL after writing WHY. */
+/* A context with the certificate and key of these files, and the key's pin; NULL after writing
+ * WHY. */
 static SSL_CTX *load(struct door_tls *tls, const char *certificate, const char *key,
 	char pin[PIN_SIZE], char why[DOOR_WHY_SIZE])
 {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * A visitor of the door, from its first byte to its end. The resources of a stranger are bounded at every step:
+ * A visitor of the door, from its first byte to its end. The resources of a stranger are bounded at
+ * every step:
  *
  *   SILENT     a descriptor and a timer; TLS begins with the first byte
  *   HANDSHAKE  HANDSHAKES_PER_TURN begin in TURN_MS, so that a flood of hellos cannot delay votes
  *   then       by ALPN: a link sends its preface (link.c), everybody else is spliced to the API
  *
- * The API bounds its own connections and drops the idle; API_SHARE of them leaves room for local programs.
+ * The API bounds its own connections and drops the idle; API_SHARE of them leaves room for local
+ * programs.
  */
 #include "coordinator/door/internal.h"
 
@@ -310,8 +312,8 @@ static void handshake_cb(struct bufferevent *bev, short what, void *arg)
 
 	if (!(what & BEV_EVENT_CONNECTED)) {
 		unsigned long error;
-		while ((error = bufferevent_get_openssl_error(
-				bev))) /* errors of strangers are not logged */
+		/* errors of strangers are not logged */
+		while ((error = bufferevent_get_openssl_error(bev)))
 			if (is_about_certificate(error))
 				visitor_rejected_certificate(v, true);
 		visitor_end(v, DOOR_END_HANDSHAKE);

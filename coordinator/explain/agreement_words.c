@@ -16,7 +16,8 @@ char *agreement_quote(const json_t *seen)
 	return seen_quote(member_text(seen, "text"), json_is_true(json_object_get(seen, "mixed")));
 }
 
-/* Groups LIST by the member KEY of "seen": {KEY: {"seen", "seats", "regions"}}. VALUES selects the checks with a value, or those without. */
+/* Groups LIST by the member KEY of "seen": {KEY: {"seen", "seats", "regions"}}. VALUES selects the
+ * checks with a value, or those without. */
 static json_t *group(const json_t *list, const char *key, bool values)
 {
 	json_t *groups = json_object(), *one;
@@ -101,7 +102,8 @@ void agreement_add_finding(json_t *findings, const char *what, json_t *words)
 	json_array_append_new(findings, json_pack("{s:s, s:o}", "what", what, "words", words));
 }
 
-/* Seats that all lack the value agree for ever, which is what a typing error in expect.same leads to. */
+/* Seats that all lack the value agree for ever, which is what a typing error in expect.same leads
+ * to. */
 void agreement_add_values(json_t *findings, const json_t *list, int seats)
 {
 	json_t *groups = group(list, "hash", true);

@@ -210,8 +210,8 @@ static void append_why(struct buf *words, const struct evidence *e)
 
 	if (own[kind])
 		own[kind](words, e);
-	else if (alert_traits(kind)->crosses_limit &&
-		 kind != ALERT_CERTIFICATE) /* that needs no quorum */
+	/* That needs no quorum. */
+	else if (alert_traits(kind)->crosses_limit && kind != ALERT_CERTIFICATE)
 		why_threshold(words, e);
 	else if (kind != ALERT_KIND_COUNT)
 		why_from_reason(words, e);
@@ -224,7 +224,8 @@ struct story {
 	struct buf words; /* of the next entry */
 };
 
-/* Adds the buffered text as an entry if WALL_MS is set, which means that the event has happened. Resets the buffer. */
+/* Adds the buffered text as an entry if WALL_MS is set, which means that the event has happened.
+ * Resets the buffer. */
 static void add(struct story *s, int64_t wall_ms)
 {
 	if (wall_ms != UNSET)

@@ -308,7 +308,8 @@ static bool is_near(int64_t at_wall_ms, int64_t wall_ms)
 	return at_wall_ms != UNSET && llabs(at_wall_ms - wall_ms) < SECOND_MS;
 }
 
-/* Each cause of alert.changed records its time in the alert. In doubt the event counts as a change. */
+/* Each cause of alert.changed records its time in the alert. In doubt the event counts as a
+ * change. */
 bool audience_is_comment(const struct alert_event *event)
 {
 	const struct alert *alert = &event->alert;

@@ -39,9 +39,10 @@ static const char *const other_reasons[][2] = {
 };
 
 /*
- * JA, the sentence for the reason CODE, with the facts of the ENGLISH text: the name of a journey's step ("step 'NAME': …") comes
- * before it, and the first line that a program wrote after it. The other facts follow in parentheses: in Japanese if the form of
- * the text is known, else in English if it has figures or quoted names, unless the text has to be ONLY_JAPANESE.
+ * JA, the sentence for the reason CODE, with the facts of the ENGLISH text: the name of a journey's
+ * step ("step 'NAME': …") comes before it, and the first line that a program wrote after it. The
+ * other facts follow in parentheses: in Japanese if the form of the text is known, else in English
+ * if it has figures or quoted names, unless the text has to be ONLY_JAPANESE.
  */
 static char *with_facts(const char *ja, const char *code, const char *english, bool only_japanese)
 {
@@ -138,7 +139,8 @@ static void translate_success(json_t *object)
 	free(replies);
 }
 
-/* Translates why an alert is delayed. The keys are the names in coordinator/verdicts/wait_reasons.c. */
+/* Translates why an alert is delayed. The keys are the names in
+ * coordinator/verdicts/wait_reasons.c. */
 static void translate_wait_reason(json_t *object)
 {
 	static const char *const reasons[][2] = {

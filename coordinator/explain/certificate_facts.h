@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Reads the certificate in the document of a stored result, for rehearsals in the coordinator and in `quorate rehearse` alike. */
+/* Reads the certificate in the document of a stored result, for rehearsals in the coordinator and
+ * in `quorate rehearse` alike. */
 #ifndef QUORATE_EXPLAIN_CERTIFICATE_FACTS_H
 #define QUORATE_EXPLAIN_CERTIFICATE_FACTS_H
 

@@ -37,7 +37,8 @@ void change_lists_keep_common(json_t *into, const json_t *other)
 }
 
 /*
- * Keeps the shortest duration that a voter measured, which holds for all. The age of an edit is that at the first failure.
+ * Keeps the shortest duration that a voter measured, which holds for all. The age of an edit is
+ * that at the first failure.
  */
 static void keep_least_time(json_t *into, const json_t *other)
 {

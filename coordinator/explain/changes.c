@@ -261,7 +261,8 @@ static char *bare_location(const char *location)
 	return location ? utf8_clean(location, strcspn(location, "?#"), URL_SHOWN_BYTES) : NULL;
 }
 
-/* Reports the first hop that leads elsewhere. An error cuts the chain short, but changes no redirect. */
+/* Reports the first hop that leads elsewhere. An error cuts the chain short, but changes no
+ * redirect. */
 static void find_redirect(const struct result_comparison *c, json_t *out)
 {
 	const struct hop *before = c->working->hops.item, *now = c->failing->hops.item;

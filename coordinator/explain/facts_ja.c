@@ -41,7 +41,8 @@ struct span {
 	size_t n;
 };
 
-/* Copies the text before the next conversion of *FORMAT to WORDS, and advances to that conversion. Returns the length. */
+/* Copies the text before the next conversion of *FORMAT to WORDS, and advances to that conversion.
+ * Returns the length. */
 static size_t read_words(const char **format, char words[WORDS_SIZE])
 {
 	const char *c = *format;
@@ -55,7 +56,8 @@ static size_t read_words(const char **format, char words[WORDS_SIZE])
 	return n;
 }
 
-/* Matches TEXT (all of it if WHOLE, else a prefix) against the printf FORMAT, and extracts the VALUES. A value ends where the words after it first occur. */
+/* Matches TEXT (all of it if WHOLE, else a prefix) against the printf FORMAT, and extracts the
+ * VALUES. A value ends where the words after it first occur. */
 static bool match(const char *format, const char *text, bool whole, struct span values[VALUES_MAX])
 {
 	char words[WORDS_SIZE] = "";
@@ -144,7 +146,8 @@ static char *translate_term(const char *english, int depth)
 	return ja || depth == DEPTH_MAX ? ja : translate(terms, english, depth + 1);
 }
 
-/* MARK precedes the value's number in the form: '@' translates it, '#' spells out a time in English. */
+/* MARK precedes the value's number in the form: '@' translates it, '#' spells out a time in
+ * English. */
 static bool add_term(struct buf *out, char mark, struct span value, int depth)
 {
 	char *english = mem_printf("%.*s", (int)value.n, value.at),
@@ -229,7 +232,8 @@ char *facts_reword(const char *english, const char *format, const char *const *f
 
 /* ---- texts without English */
 
-/* The length of the quotation with which TEXT begins; 0: it begins with none. A long one may have lost its end. */
+/* The length of the quotation with which TEXT begins; 0: it begins with none. A long one may have
+ * lost its end. */
 static size_t quotation_length(const char *text)
 {
 	size_t n = 1;
@@ -241,7 +245,8 @@ static size_t quotation_length(const char *text)
 	return n + (text[n] == '"');
 }
 
-/* Whether a message has no blank between the bytes BEFORE and AFTER. The dashboard, which shares the forms, has one. */
+/* Whether a message has no blank between the bytes BEFORE and AFTER. The dashboard, which shares
+ * the forms, has one. */
 static bool is_joined(char before, char after)
 {
 	bool wide_before = (unsigned char)before >= 0x80, wide_after = (unsigned char)after >= 0x80;
@@ -250,7 +255,8 @@ static bool is_joined(char before, char after)
 	       (wide_after || isdigit((unsigned char)after)) && (wide_before || wide_after);
 }
 
-/* Takes ownership of TEXT, which is Japanese, and outside of quotations translates "ms" and "(absent)" and removes the blanks around numbers. */
+/* Takes ownership of TEXT, which is Japanese, and outside of quotations translates "ms" and
+ * "(absent)" and removes the blanks around numbers. */
 static char *normalize_japanese(char *text)
 {
 	char *out = mem_alloc(4 * strlen(text) + 1), *end = out;
@@ -276,7 +282,8 @@ static char *normalize_japanese(char *text)
 	return out;
 }
 
-/* Whether TEXT has English prose, as when a matched value includes the rest of a sentence. Commands and names of steps are in single quotes. */
+/* Whether TEXT has English prose, as when a matched value includes the rest of a sentence. Commands
+ * and names of steps are in single quotes. */
 static bool has_prose(const char *text)
 {
 	bool quoted = false;
@@ -290,7 +297,8 @@ static bool has_prose(const char *text)
 	return false;
 }
 
-/* Whether the N bytes of WORD are a URL, a host name or an IP address. A number such as 3.5 is none. */
+/* Whether the N bytes of WORD are a URL, a host name or an IP address. A number such as 3.5 is
+ * none. */
 static bool is_address(const char *word, size_t n)
 {
 	size_t marks = 0;

@@ -62,7 +62,8 @@ size_t path_place_of(const json_t *path, const char *address)
 	return 0;
 }
 
-/* The last router of PATH that responded, and is on OTHER, too, unless that is NULL. The target itself is no router. */
+/* The last router of PATH that responded, and is on OTHER, too, unless that is NULL. The target
+ * itself is no router. */
 static const char *last_router(const json_t *path, const json_t *other)
 {
 	for (size_t place = length(path) - (reaches(path) && length(path) > 0); place > 0;
@@ -95,7 +96,8 @@ static const char *finding_of(const json_t *failing, const json_t *passing)
 	return last_router(failing, passing) != NULL ? "common" : "apart";
 }
 
-/* How far packets of the failing probe get beyond COMMON, which may be NULL. The caller frees it. */
+/* How far packets of the failing probe get beyond COMMON, which may be NULL. The caller frees
+ * it. */
 static char *end_of(const json_t *failing, const char *common)
 {
 	const char *last = last_router(failing, NULL), *probe = member_text(failing, "probe");

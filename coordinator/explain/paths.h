@@ -14,7 +14,8 @@
 
 extern const char *const path_finding_names[]; /* reached common apart silent unclear */
 
-/* Whether REASON says that a connection timed out or found no route, which a trace by TCP can locate. */
+/* Whether REASON says that a connection timed out or found no route, which a trace by TCP can
+ * locate. */
 bool paths_can_locate(enum reason reason);
 
 /* Whether PATH, which may be NULL, was traced by TCP to its end. */

@@ -13,8 +13,9 @@ struct played_forecast {
 typedef void (*played_forecast_fn)(void *arg, const struct played_forecast *alert);
 
 /*
- * Calls FN with each alert of the kind forecast that M would have raised between FROM and TO. H has its results of this time. Months
- * are those of UTC. DAYS has the steps for forecast_read_history(), from FORECAST_DAYS before FROM.
+ * Calls FN with each alert of the kind forecast that M would have raised between FROM and TO. H has
+ * its results of this time. Months are those of UTC. DAYS has the steps for
+ * forecast_read_history(), from FORECAST_DAYS before FROM.
  */
 void played_forecasts_play(const struct played_votes *h, const struct monitor *m,
 	const json_t *days, int64_t from_wall_ms, int64_t to_wall_ms, played_forecast_fn fn,

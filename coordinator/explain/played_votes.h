@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Turns stored results into the votes of a backtest, and seats their probes as the coordinator would. The API and `quorate rehearse`
- * both use it. */
+/* Turns stored results into the votes of a backtest, and seats their probes as the coordinator
+ * would. The API and `quorate rehearse` both use it. */
 #ifndef QUORATE_EXPLAIN_PLAYED_VOTES_H
 #define QUORATE_EXPLAIN_PLAYED_VOTES_H
 
@@ -11,8 +11,8 @@
 
 struct played_probe {
 	char name[NAME_MAX_BYTES + 1], region[NAME_MAX_BYTES + 1];
-	uint64_t hash,
-		domain; /* as in struct candidate; the caller sets them before played_votes_seat() */
+	/* As in struct candidate; the caller sets them before played_votes_seat(). */
+	uint64_t hash, domain;
 };
 
 /* The part of a result that forecasts need. */
@@ -29,18 +29,22 @@ struct played_votes {
 	size_t n_probes;
 	struct played_sample *samples; /* one for each hour, the newest first */
 	size_t n_samples;
-	int seats,
-		domains; /* how many seats were filled, and how many failure domains sent results */
+	/* how many seats were filled, and how many failure domains sent results */
+	int seats, domains;
 };
 
-/* Adds RESULT, which is not newer than those added before. PROBE is a name or an id. Returns the vote, borrowed until the next call,
- * or NULL if the probe would exceed probes_max. */
+/* Adds RESULT, which is not newer than those added before. PROBE is a name or an id. Returns the
+ * vote, borrowed until the next call, or NULL if the probe would exceed probes_max. */
 struct rehearsal_vote *played_votes_add(
 	struct played_votes *p, const char *probe, int64_t started_ms, const json_t *result);
-/* Gives the seats of M, whose id is ID, to the failure domains. Drops the votes of the others, and sorts the rest by their end. */
+/* Gives the seats of M, whose id is ID, to the failure domains. Drops the votes of the others, and
+ * sorts the rest by their end. */
 void played_votes_seat(struct played_votes *p, const struct id *id, const struct monitor *m);
-/* Gives the votes from the index FIRST on their limits of alert.unusual, from the usual times REGIONS, which apply until UNTIL_MS.
- * Returns the index of the first vote that needs other times, which is greater than FIRST. */
+/*
+ * Gives the votes from the index FIRST on their limits of alert.unusual, from the usual times
+ * REGIONS, which apply until UNTIL_MS. Returns the index of the first vote that needs other times,
+ * which is greater than FIRST.
+ */
 size_t played_votes_set_limits(struct played_votes *p, const struct monitor *m, size_t first,
 	const json_t *regions, int64_t until_ms);
 /* Calls FN with each alert that the seated votes raise under the policy of M. */

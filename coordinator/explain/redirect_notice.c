@@ -8,7 +8,8 @@
 #include <string.h>
 #include <strings.h>
 
-/* A monitor that does not accept status 200, or that expects a location, checks the redirect itself. */
+/* A monitor that does not accept status 200, or that expects a location, checks the redirect
+ * itself. */
 static bool wants_page(const struct expect *expect)
 {
 	const struct header_rule *rule = expect->headers.item;
@@ -74,7 +75,8 @@ static json_t *foreign(const struct monitor *m, const json_t *finding)
 			last));
 }
 
-/* The hops have the URLs that were requested, so one that HSTS has changed to https does not count. */
+/* The hops have the URLs that were requested, so one that HSTS has changed to https does not
+ * count. */
 static json_t *insecure(const struct monitor *m UNUSED, const json_t *finding)
 {
 	const json_t *hops = json_object_get(finding, "hops");

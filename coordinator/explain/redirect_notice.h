@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* Says that a monitor does not check the page that its author probably meant. It stops at a redirect, which is a success, or follows
- * one to another site, such as a parked domain or a login provider. Either way, it stays up whatever the site's visitors get. */
+/*
+ * Says that a monitor does not check the page that its author probably meant. It stops at a
+ * redirect, which is a success, or follows one to another site, such as a parked domain or a login
+ * provider. Either way, it stays up whatever the site's visitors get.
+ */
 #ifndef QUORATE_REDIRECT_NOTICE_H
 #define QUORATE_REDIRECT_NOTICE_H
 
@@ -8,9 +11,11 @@
 
 #include <jansson.h>
 
-/* Sets "unfollowed_redirect" or "foreign_redirect" in OUT, unless the options of M show that the redirect is intended.
- * Sets "insecure_redirect" if a redirect from https to http was followed.
- * FINDINGS are the votes of an explanation, or the results of a trial. */
+/*
+ * Sets "unfollowed_redirect" or "foreign_redirect" in OUT, unless the options of M show that the
+ * redirect is intended. Sets "insecure_redirect" if a redirect from https to http was followed.
+ * FINDINGS are the votes of an explanation, or the results of a trial.
+ */
 void redirect_notice_add(json_t *out, const struct monitor *m, const json_t *findings);
 
 #endif

@@ -67,7 +67,8 @@ static const char *const seat_words[] = {"down", "up", "warning", "silent"};
 static const char *const turning_words[] = {
 	"saying down", "saying up", "warning", "falling silent"};
 
-/* "2 more seats", when it does not matter which ones. SAY is the number of seats that already vote that way. */
+/* "2 more seats", when it does not matter which ones. SAY is the number of seats that already vote
+ * that way. */
 static int any_seats(char *text, size_t room, const struct quorum_rule *rule, int seats, int say)
 {
 	if (seats == rule->seats)
@@ -100,8 +101,8 @@ static const char *turn_words(const struct quorum_rule *rule, const struct tally
 		turn->from[ANSWER_WARNING], turn->from[ANSWER_SILENT]};
 	size_t used = 0;
 
-	if (turn->answer == ANSWER_UP ||
-		turn->answer == ANSWER_SILENT) { /* a warning counts as up, too */
+	/* A warning counts as up, too. */
+	if (turn->answer == ANSWER_UP || turn->answer == ANSWER_SILENT) {
 		now[ANSWER_UP] += now[ANSWER_WARNING];
 		if (turn->answer == ANSWER_SILENT) {
 			from[ANSWER_UP] += from[ANSWER_WARNING];

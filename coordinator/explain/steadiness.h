@@ -36,8 +36,8 @@ enum timed_phase {
 struct steadiness {
 	struct steady_value {
 		unsigned hash : 16;
-		unsigned
-			results : 4; /* in a row with this hash, plus 1; 0: the hash is not known */
+		/* In a row with this hash, plus 1; 0: the hash is not known. */
+		unsigned results : 4;
 		unsigned changed_hour : 12; /* the hour of the last change, which wraps; 0: none */
 	} fact[STEADY_FACT_COUNT];
 	uint16_t longest_ms[TIMED_PHASE_COUNT]; /* decays by half in about 50 results */

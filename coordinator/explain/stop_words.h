@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Says where traces by TCP stop (paths.h), in all languages. The words are made from the data alone,
- * and name no cause: a trace cannot tell the last router from the host's own firewall.
+ * Says where traces by TCP stop (paths.h), in all languages. The words are made from the data
+ * alone, and name no cause: a trace cannot tell the last router from the host's own firewall.
  */
 #ifndef QUORATE_EXPLAIN_STOP_WORDS_H
 #define QUORATE_EXPLAIN_STOP_WORDS_H
@@ -12,9 +12,9 @@
 
 /*
  * "from tokyo and frankfurt, the last router that responds is 198.18.9.2 (hop 3); the host responds
- * to ping, but not on port 443". The words name the destinations if these differ from each other, or
- * from KNOWN, the "address:port" that the reader has seen, which may be NULL. The caller frees the
- * text. NULL: PATHS, which may be NULL, has no complete trace by TCP.
+ * to ping, but not on port 443". The words name the destinations if these differ from each other,
+ * or from KNOWN, the "address:port" that the reader has seen, which may be NULL. The caller frees
+ * the text. NULL: PATHS, which may be NULL, has no complete trace by TCP.
  */
 char *stop_words(const json_t *paths, const char *known, enum notification_language language);
 

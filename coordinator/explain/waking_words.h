@@ -21,8 +21,11 @@ enum waking_status {
 	WAKING_CLOSED
 };
 
-/* RECIPIENTS have "channel", "wakes_at" and "woken", and may have "title" and "person". Of those who are not woken yet, only the
- * next ones are named. STATUS is not WAKING_NO_OUTAGE. The caller frees the text. */
+/*
+ * RECIPIENTS have "channel", "wakes_at" and "woken", and may have "title" and "person". Of those
+ * who are not woken yet, only the next ones are named. STATUS is not WAKING_NO_OUTAGE. The caller
+ * frees the text.
+ */
 char *waking_words(enum waking_status status, const json_t *recipients, int64_t wall_ms,
 	enum notification_language language);
 /* The same, but a recipient with "queued" is not called woken: its page is still to be sent. */

@@ -162,8 +162,8 @@ static void receipt_timer_cb(void *arg)
 	}
 	if (pending->held)
 		report_send_receipt(pending->held, RECEIPT_SEEN, NULL);
-	pending->held =
-		NULL; /* the commit may still succeed, but the probe no longer waits for it */
+	/* The commit may still succeed, but the probe no longer waits for it. */
+	pending->held = NULL;
 }
 
 static void record_spool_error(

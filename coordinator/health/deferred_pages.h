@@ -23,7 +23,8 @@ bool deferred_pages_apply(const struct deferred_pages *d);
 /* PROBLEM exists, as DETAIL describes it, or with NULL does not. */
 void deferred_pages_follow(
 	struct deferred_pages *d, enum deferred_problem problem, const char *detail);
-/* If the stored incident ID with DATA is a deferred page, takes care of its end and returns true. */
+/* If the stored incident ID with DATA is a deferred page, takes care of its end and returns
+ * true. */
 bool deferred_pages_resume(struct deferred_pages *d, const struct id *id, const json_t *data);
 
 #endif

@@ -24,7 +24,8 @@
 #define RECHECK_MS 3000
 /* The parts of a new run get this much time to detect a problem again. */
 #define REVIEW_MS 10000
-/* Marks a stored problem that has woken nobody, so that the next run does not wake for it either. */
+/* Marks a stored problem that has woken nobody, so that the next run does not wake for it
+ * either. */
 #define ONLY_INFORMED "only_informed"
 
 struct own_problem {
@@ -91,7 +92,8 @@ static bool has_item(const json_t *list, const json_t *item)
 	return false;
 }
 
-/* DATA announces the problem of ONE again. The earlier recipients are kept, since they get the recovery, too. */
+/* DATA announces the problem of ONE again. The earlier recipients are kept, since they get the
+ * recovery, too. */
 static void update(struct own_problems *all, struct own_problem *one, const json_t *data)
 {
 	json_t *merged = json_deep_copy(data), *recipients = json_object_get(merged, "recipients"),
@@ -121,7 +123,8 @@ static void begin(struct own_problems *all, const json_t *data)
 	store_submit(all->c->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
-/* The problem is noted before its event is committed, because the recovery needs its recipients and may come first. */
+/* The problem is noted before its event is committed, because the recovery needs its recipients and
+ * may come first. */
 static void on_channel_trouble(void *arg, const char *channel, const char *why)
 {
 	struct own_problems *all = arg;
@@ -189,7 +192,8 @@ static void follow_problem(struct own_problems *all, bool begins, json_t *data)
 	store_submit(all->c->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
-/* Listeners get an event before the outbox sends it, so a problem is stored before any receiver knows of it. */
+/* Listeners get an event before the outbox sends it, so a problem is stored before any receiver
+ * knows of it. */
 static void on_event(void *arg, int64_t sequence UNUSED, const struct published_event *event)
 {
 	struct own_problems *all = arg;
@@ -255,7 +259,8 @@ static void review(void *arg)
 	}
 }
 
-/* A channel shows its health only when it has a message to send, so a restart is no evidence that it works. */
+/* A channel shows its health only when it has a message to send, so a restart is no evidence that
+ * it works. */
 static void load(void *arg, const struct id *id, const json_t *data)
 {
 	struct own_problems *all = arg;
@@ -323,7 +328,8 @@ static void announce_withheld(void *arg)
 	all->results_withheld = false;
 }
 
-/* A full disk stops the results with the same sentence. Their problem is announced only if it outlasts that of the disk. */
+/* A full disk stops the results with the same sentence. Their problem is announced only if it
+ * outlasts that of the disk. */
 void own_problems_follow_store(struct own_problems *all, enum store_part part)
 {
 	const char *detail = all->c->store_problem[part];
@@ -341,7 +347,8 @@ void own_problems_follow_store(struct own_problems *all, enum store_part part)
 	announce_store(all, part);
 }
 
-/* The loop runs while earlier parts open, so the store may have reported a problem before anything could announce it. */
+/* The loop runs while earlier parts open, so the store may have reported a problem before anything
+ * could announce it. */
 static void announce_store_problems(struct own_problems *all)
 {
 	for (int part = 0; part < STORE_PART_COUNT; part++)

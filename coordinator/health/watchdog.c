@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Each pass over the open alerts finds the oldest debts of each channel. A debt ages by one period whenever the next pass finds it again
- * and the channel has no excuse. So excused time does not count, nor does a step of the clock, and the memory depends only on the channels.
+ * Each pass over the open alerts finds the oldest debts of each channel. A debt ages by one period
+ * whenever the next pass finds it again and the channel has no excuse. So excused time does not
+ * count, nor does a step of the clock, and the memory depends only on the channels.
  */
 #include "coordinator/health/watchdog.h"
 
@@ -85,7 +86,8 @@ static void announce(struct watchdog *w, const struct finding *f)
 		w->c->alerts, f->alert ? EVENT_DEGRADED : EVENT_RECOVERED, data);
 }
 
-/* A coordinator that has lost its volume starts empty, and must not vouch for the installation whose configuration it has. */
+/* A coordinator that has lost its volume starts empty, and must not vouch for the installation
+ * whose configuration it has. */
 static void steer_heartbeats(const struct watchdog *w, bool critical_is_overdue)
 {
 	const char *why = NULL;

@@ -243,8 +243,8 @@ static const struct {
 };
 // clang-format on
 
-static struct translation english[ARRAY_LEN(rows) + 1],
-	*japanese; /* kept until the program exits */
+/* kept until the program exits */
+static struct translation english[ARRAY_LEN(rows) + 1], *japanese;
 
 /* The first entry with a key is used, so the rows precede the API's Japanese. */
 static void make_catalogs(void)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Compares the files of a starting coordinator with the record and the pin. The store itself checks that state.key fits its content. */
+/* Compares the files of a starting coordinator with the record and the pin. The store itself checks
+ * that state.key fits its content. */
 #include "coordinator/installation/installation.h"
 
 #include "coordinator/installation/identity.h"
@@ -170,7 +171,8 @@ static int check_sqlite(const struct check *c, json_t *record)
 			"installation, move all files out of the directory, and delete that file",
 			c->sqlite, state_bytes == 0 ? "empty" : "missing", c->identity_path,
 			restore_advice(c));
-	/* The record keeps this, because the store is about to create the file again. A backup need not have one. */
+	/* The record keeps this, because the store is about to create the file again. A backup need
+	 * not have one. */
 	if (size_of(c->sqlite, "results.db") <= 0 && !identity_has(record, "adopted") &&
 		!identity_has(record, "on_postgresql")) {
 		json_object_set_new(record, "results_lost", json_true());
@@ -229,7 +231,8 @@ static void check_clear(struct check *c)
 	free(c->id);
 }
 
-/* The store has its own errors for an address that it does not accept, and for an interrupted restore. */
+/* The store has its own errors for an address that it does not accept, and for an interrupted
+ * restore. */
 static bool is_comparable(const struct check *c)
 {
 	return c->sqlite ? size_of(c->sqlite, RESTORE_MARK) == -1

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * A problem is a difference between the record and the files of this start. The record then stays as it is, so the problem survives
- * restarts. It ends when the files are repaired, or when the operator accepts them by deleting the record. A problem with the door's
- * key also ends when a probe connects.
+ * A problem is a difference between the record and the files of this start. The record then stays
+ * as it is, so the problem survives restarts. It ends when the files are repaired, or when the
+ * operator accepts them by deleting the record. A problem with the door's key also ends when a
+ * probe connects.
  */
 #include "coordinator/installation/installation.h"
 
@@ -37,7 +38,8 @@ static struct {
 	bool doubts_door; /* the problem is about the door's key */
 	int64_t started_at_ms;
 	json_t *record; /* as on the disk; NULL: there is none */
-	/* A thread does the periodic work on the disk, because a disk that hangs must not stop the loop. It sets `error`. */
+	/* A thread does the periodic work on the disk, because a disk that hangs must not stop the
+	 * loop. It sets `error`. */
 	struct thread_task *work;
 	int error;
 } watch;
@@ -81,7 +83,8 @@ static bool probes_know_other_keys(char *const pins[DOOR_PINS])
 	return found;
 }
 
-/* Coordinators that share a database take the door's keys from there, so their records may be behind. */
+/* Coordinators that share a database take the door's keys from there, so their records may be
+ * behind. */
 static const char *door_problem(void)
 {
 	const char *pin = value_text(watch.record, "pin", NULL),
@@ -146,7 +149,8 @@ static void find_problem(void)
 	set_problem(store ? store : door ? door : results_problem(), door != NULL);
 }
 
-/* The record misses the rotations of a version that does not know it. A probe that connects is better evidence. */
+/* The record misses the rotations of a version that does not know it. A probe that connects is
+ * better evidence. */
 static void review_door(void)
 {
 	struct door_counts counts;

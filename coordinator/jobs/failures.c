@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Decides which failures of a job only inform: a missing report that has an excuse, and those after an acknowledgement. */
+/* Decides which failures of a job only inform: a missing report that has an excuse, and those after
+ * an acknowledgement. */
 #include "coordinator/jobs/internal.h"
 
 #include "coordinator/alerts/alerts.h"
@@ -12,7 +13,8 @@
 #define OTHER_FAILURE_MS HOUR_MS
 #define SAME_FAILURE_MS  DAY_MS
 
-/* Gives the job of H the EXCUSE, if its period overlaps the two instants. Returns whether the job has changed. */
+/* Gives the job of H the EXCUSE, if its period overlaps the two instants. Returns whether the job
+ * has changed. */
 static bool try_excuse(
 	struct heartbeat *h, enum job_excuse excuse, int64_t from_wall_ms, int64_t to_wall_ms)
 {
@@ -81,7 +83,8 @@ static int64_t failure_of(const struct heartbeat_job *job)
 		       : job->state;
 }
 
-/* Until when people know of the failures of H; UNSET: its alert is not acknowledged, so it escalates by itself. */
+/* Until when people know of the failures of H; UNSET: its alert is not acknowledged, so it
+ * escalates by itself. */
 static int64_t known_until_wall_ms(const struct heartbeat *h)
 {
 	const struct alerts *alerts = h->jobs->c->alerts;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* What is known of a job, as a result: the verdicts and the history treat it like one of a probe. */
+/* What is known of a job, as a result: the verdicts and the history treat it like one of a
+ * probe. */
 #include "coordinator/jobs/internal.h"
 
 #include "coordinator/verdicts/verdicts.h"

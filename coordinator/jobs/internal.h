@@ -22,8 +22,10 @@ struct heartbeat {
 	int64_t revision;        /* of its monitor, for which silence was last excused */
 	int64_t said_at_ms;      /* when the verdicts were last told */
 	bool news;               /* something has happened that they were not told yet */
-	bool fresh_output; /* the output has come since the last end, and so belongs to the next one */
-	/* When it may report as often at once as ever. Output has its own allowance, or much of it would displace the end. */
+	/* The output has come since the last end, and so belongs to the next one. */
+	bool fresh_output;
+	/* When it may report as often at once as ever. Output has its own allowance, or much of it
+	 * would displace the end. */
 	int64_t allowance_full_ms, output_allowance_full_ms;
 	UT_hash_handle hh, hh_token;
 };
@@ -44,7 +46,8 @@ struct failure_review {
 	bool changed; /* the record has to be stored */
 	bool informs; /* the recipients of the acknowledged alert get an update */
 };
-/* An excuse lasts as long as its loss of the connection or its maintenance. Returns whether the job has changed. */
+/* An excuse lasts as long as its loss of the connection or its maintenance. Returns whether the job
+ * has changed. */
 bool failures_extend_excuse(struct heartbeat *h);
 /* Applies excuses and the acknowledgement of its alert to the job of H. */
 struct failure_review failures_review(struct heartbeat *h);

@@ -52,8 +52,11 @@ static bool is_repeated(
 	       now_wall_ms - (job->started_wall_ms + job->ran_ms) <= REPEATED_MS;
 }
 
-/* The clock of a job's host may be fast, so a report shortly before a due time counts for that time, unless it is nearer to the
- * previous one. Returns the time after which the next report is due. */
+/*
+ * The clock of a job's host may be fast, so a report shortly before a due time counts for that
+ * time, unless it is nearer to the previous one. Returns the time after which the next report is
+ * due.
+ */
 static int64_t reported_until(const struct schedule *s, int64_t now_wall_ms)
 {
 	int64_t due_wall_ms = schedule_next(s, now_wall_ms), lead_ms = due_wall_ms - now_wall_ms;
@@ -214,7 +217,8 @@ bool job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t unt
 
 /* ---- further failures of a failing job */
 
-/* Moves JOB on to the first unexcused report whose grace time ends after AFTER_WALL_MS, and returns that end. */
+/* Moves JOB on to the first unexcused report whose grace time ends after AFTER_WALL_MS, and returns
+ * that end. */
 static int64_t skip_missed(
 	struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms)
 {
@@ -233,7 +237,8 @@ static int64_t skip_missed(
 	}
 }
 
-/* Gives JOB the state of its next failure after AFTER_WALL_MS, and returns the time of that failure. */
+/* Gives JOB the state of its next failure after AFTER_WALL_MS, and returns the time of that
+ * failure. */
 static int64_t foresee(struct heartbeat_job *job, const struct schedule *s, int64_t after_wall_ms)
 {
 	int64_t run_ms;
@@ -247,7 +252,8 @@ static int64_t foresee(struct heartbeat_job *job, const struct schedule *s, int6
 		job->state = JOB_TOO_LONG;
 		if (later(running_since(job), run_ms) > after_wall_ms)
 			return later(running_since(job), run_ms);
-		/* Only the last of the later starts is known. The schedule keeps repeated starts from putting the failure off. */
+		/* Only the last of the later starts is known. The schedule keeps repeated starts
+		 * from putting the failure off. */
 		int64_t due_wall_ms = schedule_next(s, after_wall_ms),
 			latest_wall_ms = later(due_wall_ms, schedule_grace_ms(s, due_wall_ms));
 		return later(job->started_wall_ms < latest_wall_ms ? job->started_wall_ms

@@ -193,7 +193,8 @@ static void set_schedule(struct heartbeat *h, const struct monitor *m)
 	schedule_open(&h->schedule, m, o ? o->time_zone : NULL);
 }
 
-/* The job of a moved monitor keeps its URL and its schedule. Its former heartbeat is about to be removed. */
+/* The job of a moved monitor keeps its URL and its schedule. Its former heartbeat is about to be
+ * removed. */
 static void follow_move(struct heartbeat *h, const struct registered *entry)
 {
 	struct heartbeat *from;
@@ -230,7 +231,8 @@ static void monitor_changed(struct jobs *jobs, const struct registered *entry)
 		save(h, NULL, NULL);
 	}
 	set_schedule(h, &entry->m);
-	/* While its monitor was paused, the job may have been, too; and a new schedule is not about the past. */
+	/* While its monitor was paused, the job may have been, too; and a new schedule is not about
+	 * the past. */
 	if (((checked && !h->checked) || entry->m.revision != h->revision) &&
 		job_excuse(&h->record.job, &h->schedule, clock_wall_ms()))
 		save(h, NULL, NULL);
@@ -299,7 +301,8 @@ static void load(void *arg, const struct id *id, const json_t *document)
 	index_token(h);
 }
 
-/* An outage that was reported from memory has an alert, but the record of its job is from before. Only a report may end it. */
+/* An outage that was reported from memory has an alert, but the record of its job is from before.
+ * Only a report may end it. */
 static void follow_alert(struct heartbeat *h)
 {
 	const struct alerts *alerts = h->jobs->c->alerts;

@@ -3,8 +3,8 @@
 
 #include "quorate/duration.h"
 
-#define DAYS_AHEAD                                                                                 \
-	(8 * 366 + 1) /* from one 29th of February to the next, where a century lies between them */
+/* From one 29th of February to the next, where a century lies between them. */
+#define DAYS_AHEAD   (8 * 366 + 1)
 #define GRACE_MAX_MS INT64_C(3600000)
 #define EARLY_MIN_MS INT64_C(30000)
 #define EARLY_MAX_MS INT64_C(300000)

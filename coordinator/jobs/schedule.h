@@ -9,7 +9,8 @@
 #include "quorate/monitor.h"
 
 struct schedule {
-	int64_t every_ms; /* the time between two reports; 0: `cron` or `event` says when they are due */
+	/* The time between two reports; 0: `cron` or `event` says when they are due. */
+	int64_t every_ms;
 	bool is_event;
 	struct cron cron;
 	struct calendar_event event;
@@ -19,8 +20,8 @@ struct schedule {
 	int64_t run_time_ms; /* UNSET: the grace time */
 };
 
-/* M is a heartbeat. ZONE (may be NULL) is that of a schedule that names none. An unknown one counts as UTC: see
- * registry/zones.h. */
+/* M is a heartbeat. ZONE (may be NULL) is that of a schedule that names none. An unknown one counts
+ * as UTC: see registry/zones.h. */
 void schedule_open(struct schedule *s, const struct monitor *m, const char *zone);
 void schedule_close(struct schedule *s);
 

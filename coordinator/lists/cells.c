@@ -9,7 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Zero-width characters and marks of direction, which come along when text is copied from a page. */
+/* Zero-width characters and marks of direction, which come along when text is copied from a
+ * page. */
 static bool is_invisible(uint32_t c)
 {
 	return (c >= 0x200b && c <= 0x200f) || (c >= 0x202a && c <= 0x202e) || c == 0x2060 ||

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Excel's plain CSV is in the code page of the machine, and does not name it. Windows-1252 and Shift_JIS are
- * recognized by their byte patterns. Text that resembles neither is rejected, and the client shows the guess.
+ * Excel's plain CSV is in the code page of the machine, and does not name it. Windows-1252 and
+ * Shift_JIS are recognized by their byte patterns. Text that resembles neither is rejected, and the
+ * client shows the guess.
  */
 #include "coordinator/lists/list_internal.h"
 
@@ -17,7 +18,8 @@
 
 #define WESTERN_RUN_MAX 3 /* non-ASCII characters in a row */
 
-/* Returns NULL if TEXT is not valid in CHARSET, which must be among those that static programs have tables for. */
+/* Returns NULL if TEXT is not valid in CHARSET, which must be among those that static programs have
+ * tables for. */
 static char *convert(const char *charset, char *text)
 {
 	size_t n = strlen(text), left = 3 * n;
@@ -38,8 +40,8 @@ static bool is_lead_byte(unsigned char c)
 	return (c >= 0x81 && c <= 0x9f) || c >= 0xe0;
 }
 
-/* Western text can be valid Shift_JIS: the apostrophe of "John’s" and its s form a kanji. But it has no kana (lead
- * bytes up to 0x83), and its false kanji are single and within words. */
+/* Western text can be valid Shift_JIS: the apostrophe of "John’s" and its s form a kanji. But it
+ * has no kana (lead bytes up to 0x83), and its false kanji are single and within words. */
 static bool resembles_japanese(const unsigned char *text)
 {
 	bool after_letter = false;

@@ -19,7 +19,8 @@ static const char *const expressions[FORM_COUNT] = {
 	[FORM_HOST_PORT] = "(?i)^(\\[[0-9a-f:]+\\]|[a-z0-9_.-]+):\\d{1,5}$",
 	[FORM_IP] = "(?i)^(\\d{1,3}\\.){3}\\d{1,3}$|^[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*$",
 	[FORM_HOST] = "(?i)^(?=[^/]*[a-z])([a-z0-9_-]+\\.)+[a-z0-9-]{2,}(/|$)",
-	/* Before a final dot, capitals indicate an abbreviation such as "Tel.No."; HOST:22/tcp has no path. */
+	/* Before a final dot, capitals indicate an abbreviation such as "Tel.No."; HOST:22/tcp has
+	 * no path. */
 	[FORM_RARE_HOST] = "^(?!.*:\\d+/(?i:tcp|udp)$)(" LABELS "(\\p{L}[\\p{L}\\p{M}\\p{N}-]+|[\\p{Ll}\\p{Lo}][\\p{L}\\p{M}\\p{N}-]+\\.)(:\\d{1,5})?(/|$)|"
 		"(\\[[0-9a-fA-F:]+\\]|(\\d{1,3}\\.){3}\\d{1,3}):\\d{1,5}/)",
 	[FORM_NUMBER] = "^[\\d０-９][\\d０-９,]*([.．][\\d０-９]+)?$",
@@ -69,7 +70,8 @@ void forms_free(struct forms *f)
 	free(f);
 }
 
-/* A longer cell is no target and no heading, and its beginning is enough to bound the time of a search. */
+/* A longer cell is no target and no heading, and its beginning is enough to bound the time of a
+ * search. */
 #define SEARCHED_MAX_BYTES 4096
 
 bool forms_match(const struct forms *f, enum form form, const char *text)

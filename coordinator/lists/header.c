@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Decides what each column of a list is for. Where the headings leave a doubt, the first rows are consulted. */
+/* Decides what each column of a list is for. Where the headings leave a doubt, the first rows are
+ * consulted. */
 #include "coordinator/lists/list_internal.h"
 
 #include "proto/base/i18n.h"
@@ -82,8 +83,11 @@ static bool has_repeated_host(const struct sample *s, size_t row, size_t column)
 	return false;
 }
 
-/* Whether most cells of COLUMN have the URL of their row's own site. Rows that share a host are the servers behind a site, or link to
- * a tool such as Grafana. A bare name counts only below the heading of a target, because servers have such names too. */
+/*
+ * Whether most cells of COLUMN have the URL of their row's own site. Rows that share a host are the
+ * servers behind a site, or link to a tool such as Grafana. A bare name counts only below the
+ * heading of a target, because servers have such names too.
+ */
 static bool has_sites(const struct sample *s, const struct header *h, size_t column)
 {
 	const char *heading = row_text(&h->row, column);
@@ -101,14 +105,18 @@ static bool has_sites(const struct sample *s, const struct header *h, size_t col
 	return balance > 0 && !forms_match(s->forms, HEADING_REFERENCE, heading);
 }
 
-/* A server replies to pings while its site is down, so a column of URLs wins over one of IP addresses. */
+/* A server replies to pings while its site is down, so a column of URLs wins over one of IP
+ * addresses. */
 static bool wins(const struct sample *s, const struct header *h, size_t column, size_t other)
 {
 	return has_sites(s, h, column) && has_only_addresses(s, other);
 }
 
-/* Whether a column of rank OTHER is as plausible as the one of rank BEST. "Admin URL" may be anything, so it
- * competes with all lower ranks; and "Health URL" competes with "URL" if the author has put it first. */
+/*
+ * Whether a column of rank OTHER is as plausible as the one of rank BEST. "Admin URL" may be
+ * anything, so it competes with all lower ranks; and "Health URL" competes with "URL" if the author
+ * has put it first.
+ */
 static bool competes(enum form best, enum form other, bool is_before)
 {
 	return other == best || (best == HEADING_OTHER_URL && other <= HEADING_SITE) ||
@@ -148,7 +156,8 @@ static bool assign_target(const struct sample *s, struct header *h, char why[MES
 
 /* ---- options */
 
-/* "Status: active" and "Type: WordPress" are no options. A few invalid cells are mistakes in their rows. */
+/* "Status: active" and "Type: WordPress" are no options. A few invalid cells are mistakes in their
+ * rows. */
 static bool has_option_values(const struct sample *s, size_t column, const struct column_option *o)
 {
 	int balance = 0;
@@ -200,7 +209,8 @@ static bool is_counter(const struct sample *s, const struct header *h, size_t co
 	       forms_match(s->forms, FORM_NUMBER, row_text(&s->row[0], column));
 }
 
-/* Without a heading for the name, only the first column without another purpose can have it. "Service,URL" names services. */
+/* Without a heading for the name, only the first column without another purpose can have it.
+ * "Service,URL" names services. */
 static size_t find_name(const struct sample *s, const struct header *h)
 {
 	bool has_counter = false;
@@ -224,7 +234,8 @@ static size_t find_name(const struct sample *s, const struct header *h)
 	return NO_COLUMN;
 }
 
-/* Names differ from each other, and are no numbers. After the target, only the heading tells them from details such as a plan. */
+/* Names differ from each other, and are no numbers. After the target, only the heading tells them
+ * from details such as a plan. */
 static bool has_names(const struct sample *s, const struct header *h, size_t column)
 {
 	const char *heading = row_text(&h->row, column);
@@ -246,7 +257,8 @@ static bool has_names(const struct sample *s, const struct header *h, size_t col
 
 /* ---- the header */
 
-/* Whether columns say how the addresses are to be checked: by a type, a port, or an option that HTTP checks lack. */
+/* Whether columns say how the addresses are to be checked: by a type, a port, or an option that
+ * HTTP checks lack. */
 static bool states_check(const struct header *h)
 {
 	for (size_t i = 0; i < h->row.n; i++) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A list is read in three passes: the lines before the first target for a header, all rows, and their results. */
+/* A list is read in three passes: the lines before the first target for a header, all rows, and
+ * their results. */
 #include "coordinator/lists/list.h"
 
 #include "coordinator/lists/list_internal.h"
@@ -151,7 +152,8 @@ static void add_skipped(struct list_reader *r, const char *reason)
 
 /* ---- the first pass */
 
-/* A title such as "Shop URLs" resembles a header, and so may a comment. A later header replaces them. */
+/* A title such as "Shop URLs" resembles a header, and so may a comment. A later header replaces
+ * them. */
 static bool is_better_header(const struct list_reader *r, const struct row_reading *reading)
 {
 	const struct row_reading old = {.row = r->header.row, .problem = ROW_NO_TARGET};
@@ -216,7 +218,8 @@ static const char *option_text(const struct list_reader *r, const struct row *ro
 	return forms_match(r->forms, FORM_NOTHING, text) ? "" : text;
 }
 
-/* A duration of "5" means minutes in one system's export and seconds in another's, so it is not used. */
+/* A duration of "5" means minutes in one system's export and seconds in another's, so it is not
+ * used. */
 static bool lacks_unit(const struct list_reader *r, const struct row *row, size_t column)
 {
 	if (column >= r->header.row.n)
@@ -233,7 +236,8 @@ static bool sets_field(const struct list_reader *r, const struct row *row, size_
 	       *option_text(r, row, column) && !lacks_unit(r, row, column);
 }
 
-/* Returns false and WHY if a cell is invalid. A target that a type or a port has changed is validated too. */
+/* Returns false and WHY if a cell is invalid. A target that a type or a port has changed is
+ * validated too. */
 static bool set_options(
 	const struct list_reader *r, const struct row *row, json_t *monitor, char why[MESSAGE_SIZE])
 {

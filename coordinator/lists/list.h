@@ -2,8 +2,8 @@
 /*
  * Reads a list of monitors as spreadsheets write it: cells separated by tabs, commas or semicolons,
  * quotes as in RFC 4180, and an optional header row. The result accounts for every line and column:
- * it is used, skipped, or an error. Nothing is stored or looked up, and a monitor is validated only as
- * far as its columns go, because clients add options of their own.
+ * it is used, skipped, or an error. Nothing is stored or looked up, and a monitor is validated only
+ * as far as its columns go, because clients add options of their own.
  */
 #ifndef QUORATE_LISTS_LIST_H
 #define QUORATE_LISTS_LIST_H
@@ -18,7 +18,8 @@
 
 struct list_reader;
 
-/* The functions of registry/names.h. They are passed in because the command line lacks their library. */
+/* The functions of registry/names.h. They are passed in because the command line lacks their
+ * library. */
 struct list_name_rules {
 	char *(*form)(const char *name);
 	bool (*hides)(const char *name, char why[NAME_WHY_SIZE]);
@@ -29,27 +30,31 @@ struct list_name_rules {
 struct list_reader *list_reader_new(const char *bytes, size_t size_bytes,
 	const struct list_name_rules *rules, const char **why);
 void list_reader_free(struct list_reader *r);
-/* Reads one row, so that a long list does not block the event loop. Returns whether there is more to do. */
+/* Reads one row, so that a long list does not block the event loop. Returns whether there is more
+ * to do. */
 bool list_reader_step(struct list_reader *r);
-/* After the last step: the object `parsed_list` of the API, borrowed. Messages are in the current language. */
+/* After the last step: the object `parsed_list` of the API, borrowed. Messages are in the current
+ * language. */
 json_t *list_reader_result(const struct list_reader *r);
 
 /*
- * Parses a whole list at once, without the limit LIST_ROWS_MAX, which protects the coordinator. Returns a new
- * reference to the result, or NULL and *WHY.
+ * Parses a whole list at once, without the limit LIST_ROWS_MAX, which protects the coordinator.
+ * Returns a new reference to the result, or NULL and *WHY.
  */
 json_t *list_parse(const char *bytes, size_t size_bytes, const struct list_name_rules *rules,
 	const char **why);
 
 /*
- * Reads one typed target as a list reads that of a row. Returns a new monitor with a name, a type and a target. Otherwise it
- * returns NULL and a message in WHY, which is empty if TEXT does not resemble a target.
+ * Reads one typed target as a list reads that of a row. Returns a new monitor with a name, a type
+ * and a target. Otherwise it returns NULL and a message in WHY, which is empty if TEXT does not
+ * resemble a target.
  */
 json_t *list_read_target(const char *text, char why[MESSAGE_SIZE]);
 /*
- * Lets a new http MONITOR see its page as a visitor does: it asks for compression, and follows redirects, also through plain HTTP.
- * Call it after all options are set, because they take precedence. For compression and plain HTTP, so do the DEFAULTS of its
- * organization, which may be NULL.
+ * Lets a new http MONITOR see its page as a visitor does: it asks for compression, and follows
+ * redirects, also through plain HTTP. Call it after all options are set, because they take
+ * precedence. For compression and plain HTTP, so do the DEFAULTS of its organization, which may be
+ * NULL.
  */
 void list_add_visitor_options(json_t *monitor, const json_t *defaults);
 

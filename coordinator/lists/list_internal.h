@@ -12,8 +12,8 @@
 
 /* ---- charset.c */
 
-/* Returns BYTES as UTF-8 with "\n" as the line end, which the caller frees; or NULL and *WHY. *GUESSED is the name
- * of the character set if that is not Unicode, and else NULL. */
+/* Returns BYTES as UTF-8 with "\n" as the line end, which the caller frees; or NULL and *WHY.
+ * *GUESSED is the name of the character set if that is not Unicode, and else NULL. */
 char *charset_decode_list(
 	const char *bytes, size_t size_bytes, const char **guessed, const char **why);
 
@@ -44,10 +44,12 @@ bool row_is_single(const struct row *row);
 bool row_has_url(const struct row *row);
 /* Whether the comma or semicolon after CELL could be a part of its URL. */
 bool cell_may_continue(const struct cell *cell);
-/* The N bytes at TEXT without white space and invisible characters at their ends. The caller frees the result. */
+/* The N bytes at TEXT without white space and invisible characters at their ends. The caller frees
+ * the result. */
 char *cell_trimmed(const char *text, size_t n);
 bool cell_has_invisible(const char *text);
-/* The N bytes at TEXT with ASCII in place of full-width digits, periods and colons. The caller frees the result. */
+/* The N bytes at TEXT with ASCII in place of full-width digits, periods and colons. The caller
+ * frees the result. */
 char *cell_narrowed(const char *text, size_t n);
 
 /* ---- forms.c */
@@ -91,12 +93,13 @@ bool forms_match(const struct forms *f, enum form form, const char *text);
 /* ---- targets.c */
 
 bool target_is_valid(const struct forms *f, const char *text);
-/* Also accepts FORM_RARE_HOST. Names and headings can have that form too, so it counts only where nothing else is a target. */
+/* Also accepts FORM_RARE_HOST. Names and headings can have that form too, so it counts only where
+ * nothing else is a target. */
 bool target_is_possible(const struct forms *f, const char *text);
 /* The enum check_kind that a cell names, or -1. */
 int target_find_kind(const char *text);
-/* A new monitor, named after its target, that the cells TEXT, TYPE and PORT describe; the last two may be
- * empty. Returns NULL and a message in WHY if they describe none. */
+/* A new monitor, named after its target, that the cells TEXT, TYPE and PORT describe; the last two
+ * may be empty. Returns NULL and a message in WHY if they describe none. */
 json_t *target_read(const struct forms *f, const char *text, const char *type, const char *port,
 	char why[MESSAGE_SIZE]);
 /* Returns whether TEXT is a URL with a typo in its scheme, and then a message in WHY. */
@@ -132,7 +135,8 @@ bool option_validate(const json_t *monitor, struct problems *problems);
 struct header {
 	struct row row;                  /* `by` is 0 if the list has no header */
 	size_t target, name, type, port; /* columns, or NO_COLUMN */
-	size_t former_name; /* the column that an earlier version took for the name, if it is none */
+	/* The column that an earlier version took for the name, if it is none. */
+	size_t former_name;
 	size_t former_target; /* the same for the target */
 	size_t address;       /* the column of IP addresses for rows without a URL, or NO_COLUMN */
 	bool uses_address;    /* a row has no other target */
@@ -141,8 +145,8 @@ struct header {
 
 /* Whether ROW has the heading of a target, and no target. */
 bool header_is_in(const struct forms *f, const struct row *row);
-/* Assigns the columns of H->row, with the help of the first rows below it. Returns false and a message in WHY if
- * the header is ambiguous. */
+/* Assigns the columns of H->row, with the help of the first rows below it. Returns false and a
+ * message in WHY if the header is ambiguous. */
 bool header_assign(const struct forms *f, struct header *h, char why[MESSAGE_SIZE]);
 /* A new list of {"heading", "field"} for the columns that have a heading. */
 json_t *header_describe(const struct header *h);

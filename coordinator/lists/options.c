@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Columns that name options. Their headings come from the monitor's table: each field that a cell can hold has its
- * path as a heading. `request.` and `expect.` may be left out before several words, but not before one, because
- * inventories have columns such as Server, Source and Proxy that mean something else.
+ * Columns that name options. Their headings come from the monitor's table: each field that a cell
+ * can hold has its path as a heading. `request.` and `expect.` may be left out before several
+ * words, but not before one, because inventories have columns such as Server, Source and Proxy that
+ * mean something else.
  */
 #include "coordinator/lists/list_internal.h"
 
@@ -80,7 +81,8 @@ static bool is_named(const char *path, const char *key)
 	       (is_of_check && strpbrk(dot + 1, "._") && has_key(dot + 1, key));
 }
 
-/* The header chooses the name and the target, and the client the organization. Credentials do not belong in a sheet. */
+/* The header chooses the name and the target, and the client the organization. Credentials do not
+ * belong in a sheet. */
 static bool may_be_column(const struct field *f, const char *path)
 {
 	static const char *const others[] = {"name", "target", "organization", NULL};
@@ -256,7 +258,8 @@ const char *option_problem(const struct problems *problems, const char *path)
 		const char *at = problems->item[i].path;
 		size_t length = strlen(at);
 
-		/* The problem may be about an item of the field, or about the object that contains it. */
+		/* The problem may be about an item of the field, or about the object that contains
+		 * it. */
 		if ((strncmp(at, path, n) == 0 && strchr(".[", at[n])) ||
 			(strchr(at, '.') && strncmp(at, path, length) == 0 && path[length] == '.'))
 			return problems->item[i].message;

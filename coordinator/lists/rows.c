@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Finds the separator, the target and the name of a row. A row is rejected if a separator may be a part of its URL. */
+/* Finds the separator, the target and the name of a row. A row is rejected if a separator may be a
+ * part of its URL. */
 #include "coordinator/lists/list_internal.h"
 
 #include "proto/base/i18n.h"

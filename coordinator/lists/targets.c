@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Turns a typed target into a monitor, for the dashboard, lists and `quorate monitor add`. The form of the target selects the type,
- * unless a column states it.
+ * Turns a typed target into a monitor, for the dashboard, lists and `quorate monitor add`. The form
+ * of the target selects the type, unless a column states it.
  */
 #include "coordinator/lists/list_internal.h"
 
@@ -74,7 +74,8 @@ static int kind_by_form(const struct forms *f, const char *text)
 	return strchr(text, ':') && !strchr(text, '/') ? CHECK_TCP : CHECK_HTTP;
 }
 
-/* Full-width digits are converted only in the host and the port, because they mean something else in a path. */
+/* Full-width digits are converted only in the host and the port, because they mean something else
+ * in a path. */
 static char *narrowed(const char *text)
 {
 	struct url url = url_split(text);
@@ -201,7 +202,8 @@ void target_say_missing(char why[MESSAGE_SIZE])
 		"address, or TYPE://HOST");
 }
 
-/* The port of the cell TEXT, or else that of URL; 0 if neither has one. Returns -1 and WHY if it is invalid. */
+/* The port of the cell TEXT, or else that of URL; 0 if neither has one. Returns -1 and WHY if it is
+ * invalid. */
 static int read_port(const char *text, const struct url *url, char why[MESSAGE_SIZE])
 {
 	size_t n = strcspn(text, ".");
@@ -221,7 +223,8 @@ static int read_port(const char *text, const struct url *url, char why[MESSAGE_S
 	return -1;
 }
 
-/* Without a type and a port, the target stays as it was written, and the decoder of monitors reports its faults. */
+/* Without a type and a port, the target stays as it was written, and the decoder of monitors
+ * reports its faults. */
 static char *by_form_alone(int kind, const char *text, const struct url *url)
 {
 	const char *host = url_after_scheme(text);
@@ -250,7 +253,8 @@ static json_t *monitor_of(int kind, char *take_target, bool tls)
 	return monitor;
 }
 
-/* Beside a type or a port, a name without a dot is a host too. Schedules and programs have forms of their own. */
+/* Beside a type or a port, a name without a dot is a host too. Schedules and programs have forms of
+ * their own. */
 static bool is_usable(const char *text, const struct url *url, int kind)
 {
 	enum target_form form = check_traits(kind)->target;
@@ -336,7 +340,8 @@ static bool has_redirect(json_t *status)
 	return found;
 }
 
-/* A part of a compressed body cannot be decompressed, so browsers request ranges without compression. */
+/* A part of a compressed body cannot be decompressed, so browsers request ranges without
+ * compression. */
 static bool decides_compression(const json_t *options)
 {
 	const char *name;

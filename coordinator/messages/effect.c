@@ -31,7 +31,8 @@ static bool wakes(const struct alert_event *event)
 	case EVENT_CHANGED:
 		return has_become_worse(event);
 	case EVENT_DEGRADED: /* a failing channel is as urgent as the alerts that depend on it */
-		/* Nobody has chosen the recipients in `default` for the coordinator's problems, so these only inform them. */
+		/* Nobody has chosen the recipients in `default` for the coordinator's problems, so
+		 * these only inform them. */
 		return (!json_object_get(event->data, "channel") &&
 			       !json_object_get(event->data, "recipients")) ||
 		       json_object_get(event->data, "critical_alert");

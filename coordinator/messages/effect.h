@@ -14,7 +14,8 @@ enum message_effect {
 	EFFECT_WAKES    /* it asks its recipient to act */
 };
 
-/* A message that stands for several, such as a digest, is marked with EVENT_WAKES_MEMBER if one of them still wakes. */
+/* A message that stands for several, such as a digest, is marked with EVENT_WAKES_MEMBER if one of
+ * them still wakes. */
 enum message_effect effect_of(const struct alert_event *message);
 /* Sets the overriding flag in MESSAGE if its default effect differs from MUST_WAKE. */
 void effect_mark(struct alert_event *message, bool must_wake);

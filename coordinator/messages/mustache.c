@@ -293,7 +293,8 @@ struct writer {
 	struct buf out;
 };
 
-/* The first part of a dotted name is looked up in all scopes, innermost first, and the rest only in the value found. */
+/* The first part of a dotted name is looked up in all scopes, innermost first, and the rest only in
+ * the value found. */
 static const json_t *find(const struct writer *w, const char *name)
 {
 	const json_t *value = NULL;

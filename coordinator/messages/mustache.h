@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Templates in a subset of Mustache: {{name}}, {{#section}} … {{/section}}, {{^inverted}} … {{/inverted}} and {{! comments}}, as
- * the specification has them. There are no partials, no lambdas, no other delimiters, and no way around the escaping of values.
- * Pure: a template reads nothing but the values that it is given.
+ * Templates in a subset of Mustache: {{name}}, {{#section}} … {{/section}}, {{^inverted}} …
+ * {{/inverted}} and {{! comments}}, as the specification has them. There are no partials, no
+ * lambdas, no other delimiters, and no way around the escaping of values. Pure: a template reads
+ * nothing but the values that it is given.
  */
 #ifndef QUORATE_TEMPLATE_MUSTACHE_H
 #define QUORATE_TEMPLATE_MUSTACHE_H
@@ -36,8 +37,8 @@ bool mustache_each_name(
 
 /* Appends VALUE to OUT, escaped for the output format. Returns -1 when OUT is full. */
 typedef int (*mustache_put_fn)(struct buf *out, const char *value);
-/* Renders T with VALUES, a JSON object; the caller frees the result. NULL: it would have more than MUSTACHE_MAX_BYTES, or take
- * too long. */
+/* Renders T with VALUES, a JSON object; the caller frees the result. NULL: it would have more than
+ * MUSTACHE_MAX_BYTES, or take too long. */
 char *mustache_render(const struct mustache *t, const json_t *values, mustache_put_fn put);
 
 #endif

@@ -120,7 +120,8 @@ static void describe_bundle(struct notification *n, const json_t *data)
 
 /* ---- the coordinator itself */
 
-/* TEXT (may be NULL) in the language of N. An error of a server or a library stays as it is. The caller frees it. */
+/* TEXT (may be NULL) in the language of N. An error of a server or a library stays as it is. The
+ * caller frees it. */
 static char *translate_term(const struct notification *n, const char *text)
 {
 	char *ja = text && is_japanese(n) ? facts_japanese_term(text) : NULL;
@@ -257,7 +258,8 @@ static json_t *shown_to_customer(const struct alert_event *event, const json_t *
 	return copy;
 }
 
-/* Sets the message of N to what the audience may see of MESSAGE, and decodes that. Returns false if it is nothing. */
+/* Sets the message of N to what the audience may see of MESSAGE, and decodes that. Returns false if
+ * it is nothing. */
 static bool read_message(struct notification *n, json_t *message, bool customer)
 {
 	const json_t *data = json_object_get(message, "data");

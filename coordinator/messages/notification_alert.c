@@ -53,7 +53,8 @@ bool notification_names_start(const struct alert *alert)
 	return alert->kind != ALERT_FORECAST;
 }
 
-/* Parses the numbers of SILENT and of ALL probes from the reason text of a mass silence alert; no field has them. */
+/* Parses the numbers of SILENT and of ALL probes from the reason text of a mass silence alert; no
+ * field has them. */
 static bool count_silent(const struct alert *alert, long *silent, long *all)
 {
 	char *rest;
@@ -97,7 +98,8 @@ char *notification_format_subject(const struct notification *n, bool leading)
 			      : mem_printf("%s of %s", name, owner);
 }
 
-/* Takes ownership of REASON, a text about the alert of N, and rewords its "seats" for human readers. */
+/* Takes ownership of REASON, a text about the alert of N, and rewords its "seats" for human
+ * readers. */
 static char *without_seats(const struct notification *n, char *reason)
 {
 	return n->for_program ? reason : seat_words_reword(&n->event.alert, reason);
@@ -112,7 +114,8 @@ char *notification_format_reason(const struct notification *n)
 	return without_seats(n, short_reason(&n->event.alert, n->language));
 }
 
-/* A person who acted by link or phone is recorded as an English phrase, which needs translating. User names contain no space. */
+/* A person who acted by link or phone is recorded as an English phrase, which needs translating.
+ * User names contain no space. */
 char *notification_format_person(const struct notification *n, const char *by)
 {
 	char *ja = by && is_japanese(n) && strchr(by, ' ') ? facts_japanese_term(by) : NULL;
@@ -260,7 +263,8 @@ enum severity notification_severity_before(const struct alert *alert)
 	return before;
 }
 
-/* A down alert's severity is not named: it follows from the state, which the rest of the headline gives. */
+/* A down alert's severity is not named: it follows from the state, which the rest of the headline
+ * gives. */
 static const char *change_prefix(const struct notification *n, const struct alert *alert)
 {
 	bool graded = alert->kind != ALERT_DOWN && !notification_is_closed(n) &&
@@ -279,7 +283,8 @@ static const char *change_prefix(const struct notification *n, const struct aler
 static char *format_event_prefix(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
-	/* Nothing has changed: the message only wakes a recipient who was notified quietly before. */
+	/* Nothing has changed: the message only wakes a recipient who was notified quietly
+	 * before. */
 	bool repeats = n->event.type == EVENT_CHANGED && n->event.wakes && !n->event.lapsed &&
 		       alert->changed_wall_ms == UNSET;
 	if (repeats)
@@ -411,8 +416,8 @@ static bool has_opinion(const json_t *vote, const char *state)
 }
 
 /*
- * The regions of the votes for which IS_LISTED(vote, WORD) holds, as text that the caller frees. Regions that are keys of SEEN are left
- * out, and the listed ones are added to it.
+ * The regions of the votes for which IS_LISTED(vote, WORD) holds, as text that the caller frees.
+ * Regions that are keys of SEEN are left out, and the listed ones are added to it.
  */
 static char *list_regions(const json_t *votes, json_t *seen,
 	bool (*is_listed)(const json_t *vote, const char *word), const char *word)
@@ -457,7 +462,8 @@ static void sort_by_region(json_t *votes)
 	}
 }
 
-/* Prefers the alert's field `regions`, which is more recent than its votes. Only outages have it. */
+/* Prefers the alert's field `regions`, which is more recent than its votes. Only outages have
+ * it. */
 char *notification_list_regions(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
@@ -498,8 +504,9 @@ char *notification_format_regions(const struct notification *n)
 }
 
 /*
- * What follows "works again" if the quorum has confirmed the recovery without some regions. It belongs to the headline, since an SMS
- * or a call has nothing else. A check that runs into its timeout has no result yet at the confirmation. The caller frees the text.
+ * What follows "works again" if the quorum has confirmed the recovery without some regions. It
+ * belongs to the headline, since an SMS or a call has nothing else. A check that runs into its
+ * timeout has no result yet at the confirmation. The caller frees the text.
  */
 char *notification_format_exceptions(const struct notification *n)
 {

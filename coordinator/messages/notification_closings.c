@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Says why an alert has closed without a recovery. The command line links this file, so it needs no registry. */
+/* Says why an alert has closed without a recovery. The command line links this file, so it needs no
+ * registry. */
 #include "coordinator/messages/notification_words.h"
 
 #include "proto/alert_closing.h"

@@ -61,7 +61,8 @@ void notification_add_shared_changes(struct notification *n)
 		n, LABEL_CHANGES, list_changes(n, json_object_get(n->event.data, "changes")));
 }
 
-/* The reason of a regional alert only names its regions, so this takes the error from their votes. */
+/* The reason of a regional alert only names its regions, so this takes the error from their
+ * votes. */
 static char *regional_error(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
@@ -98,7 +99,8 @@ static bool has_traced_region_recovered(const struct alert *alert, const json_t 
 	return has_recovered;
 }
 
-/* The traces are from the start of the outage, and do not describe another error, or other regions. */
+/* The traces are from the start of the outage, and do not describe another error, or other
+ * regions. */
 static char *describe_path_end(const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * The rows that help to diagnose an outage: what changed, where connections stop, who does not see the
- * outage, and which server responded. They are optional (notification.h), so an SMS and a call have
- * none.
+ * The rows that help to diagnose an outage: what changed, where connections stop, who does not see
+ * the outage, and which server responded. They are optional (notification.h), so an SMS and a call
+ * have none.
  */
 #ifndef QUORATE_NOTIFICATION_DIAGNOSIS_H
 #define QUORATE_NOTIFICATION_DIAGNOSIS_H
 
 #include "coordinator/messages/notification.h"
 
-/* Adds the error of a regional alert, what changed, and where the network path ends. The alert of N is open. */
+/* Adds the error of a regional alert, what changed, and where the network path ends. The alert of N
+ * is open. */
 void notification_add_findings(struct notification *n);
 /* Adds the regions that do not fail. The alert of N is open. */
 void notification_add_other_regions(struct notification *n);

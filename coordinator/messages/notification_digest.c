@@ -50,7 +50,8 @@ static void next_part(struct buf *out, const char *separator)
 		put(out, "%s", separator);
 }
 
-/* The address that all new alerts of a waking message share. NULL: there is none, or the reader is a customer. */
+/* The address that all new alerts of a waking message share. NULL: there is none, or the reader is
+ * a customer. */
 static const char *server_of(const struct notification *n)
 {
 	const json_t *one;
@@ -158,7 +159,8 @@ const char *notification_group_of(const struct notification_item *item)
 	return item->event && notification_is_withdrawn(&item->alert) ? "withdrawn" : item->event;
 }
 
-/* Whether the digest lists changes, and all of them are acknowledgements. Customers' messages have no names to add to PEOPLE. */
+/* Whether the digest lists changes, and all of them are acknowledgements. Customers' messages have
+ * no names to add to PEOPLE. */
 static bool lists_acknowledgements(const struct notification *n, struct strings *people)
 {
 	bool has_any = false;
@@ -187,7 +189,8 @@ static void put_people(const struct notification *n, struct buf *out, const stru
 	free(first);
 }
 
-/* "Updated" does not justify a wake-up, so a message that wakes only for known alerts calls them critical or still open. */
+/* "Updated" does not justify a wake-up, so a message that wakes only for known alerts calls them
+ * critical or still open. */
 static const char *wording_of(const struct notification *n, const char *group)
 {
 	if (strcmp(group, "changed") != 0 ||
@@ -399,7 +402,8 @@ static const char *handling_suffix(const struct notification *n, const struct al
 	return "";
 }
 
-/* Adds "shop front (K7F-2QX)" to OUT. Kinds other than "down" are named, and organizations where there are several. */
+/* Adds "shop front (K7F-2QX)" to OUT. Kinds other than "down" are named, and organizations where
+ * there are several. */
 static void put_alert(const struct notification *n, struct buf *out, const struct alert *alert)
 {
 	const char *name = notification_name_of(alert, n->language),
@@ -449,7 +453,8 @@ static void add_part(struct notification *n, const json_t *data, const struct pa
 	buf_clear(&list);
 }
 
-/* "*.example.com expires in 6 days, on 4 January: shop, wiki and 8 more". SHARED is an item of the list "certificates". */
+/* "*.example.com expires in 6 days, on 4 January: shop, wiki and 8 more". SHARED is an item of the
+ * list "certificates". */
 static void put_certificate(const struct notification *n, struct buf *out, const json_t *shared)
 {
 	long long named = 0, count = (long long)value_int(shared, "alerts", 0);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Internal interface of the files that build notifications. The caller frees each returned string that is not const. */
+/* Internal interface of the files that build notifications. The caller frees each returned string
+ * that is not const. */
 #ifndef QUORATE_NOTIFICATION_DIGEST_H
 #define QUORATE_NOTIFICATION_DIGEST_H
 
@@ -13,7 +14,8 @@
 
 /* Sets the mood, the texts and the rows of N, whose message has the type alerts.digest. */
 void notification_describe_digest(struct notification *n);
-/* The groups of a digest ("opened", "closed", …) in display order, NULL-terminated. The last is "notices". */
+/* The groups of a digest ("opened", "closed", …) in display order, NULL-terminated. The last is
+ * "notices". */
 const char *const *notification_groups(const struct notification *n);
 const char *notification_group_of(const struct notification_item *item); /* NULL in a bundle */
 long long notification_group_size(const struct notification *n, const char *group);
@@ -21,7 +23,8 @@ long long notification_group_size(const struct notification *n, const char *grou
 bool notification_group_is_down(const struct notification *n, const char *group);
 /* Adds the sentence about GROUP: "3 monitors are down". */
 void notification_put_group(const struct notification *n, struct buf *out, const char *group);
-/* Appends the headlines of at most MAX messages that are not about an alert. FIRST precedes the first one. */
+/* Appends the headlines of at most MAX messages that are not about an alert. FIRST precedes the
+ * first one. */
 void notification_put_notices(
 	const struct notification *n, struct buf *out, const char *first, size_t max);
 
@@ -44,13 +47,15 @@ void notification_put_expiry(
 
 /* ---- notification.c: for all kinds of notifications */
 #define NOTIFICATION_TEXT_MAX_BYTES 262144 /* as long as a message of the outbox may be */
-/* Replaces the control characters in TEXT by spaces, in place, and returns TEXT. With LINES, line breaks are kept. */
+/* Replaces the control characters in TEXT by spaces, in place, and returns TEXT. With LINES, line
+ * breaks are kept. */
 char *notification_clean(char *text, bool lines);
 /* Adds a row, unless there is no TEXT. */
 void notification_add_row(struct notification *n, enum notification_label label, const char *text);
 /* NULL: N has no such row. */
 const char *notification_row_text(const struct notification *n, enum notification_label label);
-/* What the text calls ORGANIZATION, which is that of N or of an alert that N lists: its title, if it has one. */
+/* What the text calls ORGANIZATION, which is that of N or of an alert that N lists: its title, if
+ * it has one. */
 const char *notification_owner(const struct notification *n, const char *organization);
 
 /* ---- notification_alert.c */
@@ -60,7 +65,8 @@ void notification_describe_alert(struct notification *n, const struct alert *ale
 /* The severity of ALERT before its latest change. */
 enum severity notification_severity_before(const struct alert *alert);
 bool notification_is_closed(const struct notification *n);
-/* Whether N reports both the opening and the closing of an alert, because its recipient has not received the opening. */
+/* Whether N reports both the opening and the closing of an alert, because its recipient has not
+ * received the opening. */
 bool notification_is_brief(const struct notification *n);
 /* Whether a sentence about ALERT, which is open, says when its cause began. */
 bool notification_names_start(const struct alert *alert);
@@ -72,12 +78,13 @@ char *notification_format_subject(const struct notification *n, bool leading);
 char *notification_format_person(const struct notification *n, const char *by);
 char *notification_format_reason(const struct notification *n); /* in a few words; may be NULL */
 char *notification_list_regions(const struct notification *n);  /* "tokyo, paris", or "" */
-char *notification_format_regions(
-	const struct notification *n); /* "from 3 of 3 regions"; may be NULL */
-char *notification_format_exceptions(
-	const struct notification *n); /* "; still down from tokyo", or "" */
+/* "from 3 of 3 regions"; may be NULL */
+char *notification_format_regions(const struct notification *n);
+/* "; still down from tokyo", or "" */
+char *notification_format_exceptions(const struct notification *n);
 char *notification_format_expires(const struct notification *n, const char *subject);
-/* What follows the name of ALERT in a list: a note if it is closed while N also lists an outage of its monitor, or else "". */
+/* What follows the name of ALERT in a list: a note if it is closed while N also lists an outage of
+ * its monitor, or else "". */
 const char *notification_relapse_note(const struct notification *n, const struct alert *alert);
 char *notification_format_partial(const struct notification *n, const char *subject);
 /* "shop works again, after LASTED". LASTED may be NULL. */
@@ -86,7 +93,8 @@ char *notification_format_ended(
 /* "shop was down PERIOD, and works again" */
 char *notification_format_brief(
 	const struct notification *n, const char *subject, const char *period);
-/* "The alert about shop is closed". ALONE adds the kind and the reason, which other messages have in their subject and rows. */
+/* "The alert about shop is closed". ALONE adds the kind and the reason, which other messages have
+ * in their subject and rows. */
 char *notification_format_withdrawn(const struct notification *n, bool alone);
 
 /* ---- notification_short.c */

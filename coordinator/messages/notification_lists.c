@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Names the alerts of a digest or a bundle where there is little room: in an SMS, a call or a subject. An alert of each organization
- * is named first, then one of each reason and of each cause, and then further ones. So a large outage hides no small one.
+ * Names the alerts of a digest or a bundle where there is little room: in an SMS, a call or a
+ * subject. An alert of each organization is named first, then one of each reason and of each cause,
+ * and then further ones. So a large outage hides no small one.
  */
 #include "coordinator/messages/notification_certificate.h"
 #include "coordinator/messages/notification_digest.h"
@@ -19,10 +20,10 @@
 #define NAME_SHOWN_MAX_BYTES 48  /* so that one name leaves room for others */
 #define SUBJECT_MAX_COLUMNS  120 /* lists of mail and notifications on a phone show about so much */
 #define SPOKEN_MAX_COLUMNS   240 /* the menu follows the names, and must not come late */
-#define SPOKEN_ORGANIZATIONS                                                                       \
-	3 /* a key press acknowledges their alerts, so the call must name them */
-#define ROW_NAMES_MAX   10
-#define ALIKE_NAMED_MAX 3 /* except in an SMS; more would delay the next reason */
+/* A key press acknowledges their alerts, so the call must name them. */
+#define SPOKEN_ORGANIZATIONS 3
+#define ROW_NAMES_MAX        10
+#define ALIKE_NAMED_MAX      3 /* except in an SMS; more would delay the next reason */
 
 /* A digest has a limit far below that of the buffer. */
 #define put(out, ...) ensure(buf_printf((out), __VA_ARGS__) == 0)
@@ -36,9 +37,9 @@ struct entry {
 	size_t turn;   /* its position in the naming order; SIZE_MAX: it is never named */
 	char *reason;  /* "slow", "status 503" or "" */
 	size_t leader; /* the first entry with the same group, organization and reason */
-	long long
-		alike; /* of a leader: the number of such alerts, with those that are not listed */
-	size_t turns;  /* of a leader: how many of those entries have been ordered */
+	/* Of a leader: the number of such alerts, with those that are not listed. */
+	long long alike;
+	size_t turns; /* of a leader: how many of those entries have been ordered */
 };
 
 struct naming {
@@ -66,7 +67,8 @@ void notification_put_expiry(
 	free(expiry);
 }
 
-/* The short reason of ALERT; NULL if it adds nothing to the kind. FIGURES: include this alert's measurements. */
+/* The short reason of ALERT; NULL if it adds nothing to the kind. FIGURES: include this alert's
+ * measurements. */
 static char *format_cause(const struct naming *g, const struct alert *alert, bool figures)
 {
 	char *reason = (figures ? short_reason : short_reason_shared)(alert, g->n->language);
@@ -190,7 +192,8 @@ static void put_more(const struct naming *g, struct buf *out, long long more)
 		put(out, g->ja ? "、他%lld件" : " and %lld more", more);
 }
 
-/* "shop, wiki and 57 more of acme (status 503)". Returns the number of alerts that this accounts for. */
+/* "shop, wiki and 57 more of acme (status 503)". Returns the number of alerts that this accounts
+ * for. */
 static long long put_alike(const struct naming *g, struct buf *out, size_t leader, size_t names)
 {
 	const struct entry *first = &g->entry[leader];
@@ -219,7 +222,8 @@ static long long put_alike(const struct naming *g, struct buf *out, size_t leade
 	return first->alike > named ? first->alike : named;
 }
 
-/* Names those of the COUNT alerts of GROUP that are among the first NAMES, after FIRST, and counts the rest. */
+/* Names those of the COUNT alerts of GROUP that are among the first NAMES, after FIRST, and counts
+ * the rest. */
 static void put_group(const struct naming *g, struct buf *out, const char *first, const char *group,
 	long long count, size_t names)
 {
@@ -259,7 +263,8 @@ static void put_organizations(const struct naming *g, struct buf *out, size_t na
 		put(out, g->ja ? "、他%lld組織" : " and %lld more", more);
 }
 
-/* " (status 503)", if the listed alerts of GROUP are not closed, and all have that reason. GROUP has COUNT alerts. */
+/* " (status 503)", if the listed alerts of GROUP are not closed, and all have that reason. GROUP
+ * has COUNT alerts. */
 static void put_shared_reason(
 	const struct naming *g, struct buf *out, const char *group, long long count)
 {
@@ -352,8 +357,8 @@ struct room {
 	size_t alike_max;
 };
 
-/* The text with as many names as fit, from MOST down to LEAST; NULL: none does. A further name can shorten the text, since it
- * replaces "and 1 more". */
+/* The text with as many names as fit, from MOST down to LEAST; NULL: none does. A further name can
+ * shorten the text, since it replaces "and 1 more". */
 static char *format_most_names(const struct naming *g, const struct room *room, enum detail detail,
 	size_t most, size_t least)
 {
@@ -382,7 +387,8 @@ static size_t count_urgent(const struct naming *g, size_t least)
 	return least;
 }
 
-/* The most detailed text that fits ROOM. If one alert per organization does not fit, only the organizations are named, at least KEPT of them. */
+/* The most detailed text that fits ROOM. If one alert per organization does not fit, only the
+ * organizations are named, at least KEPT of them. */
 static char *format_to_fit(
 	const struct notification *n, const struct room *room, enum detail detail, size_t kept)
 {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The digest that stands for all messages about a lost Internet connection (notify/offline_message.c). */
+/* The digest that stands for all messages about a lost Internet connection
+ * (notify/offline_message.c). */
 #include "coordinator/messages/notification_digest.h"
 #include "coordinator/messages/notification_times.h"
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The text of an SMS or a call about one alert. It has no subject and no rows, so its sentence has the reason. */
+/* The text of an SMS or a call about one alert. It has no subject and no rows, so its sentence has
+ * the reason. */
 #include "coordinator/messages/notification_certificate.h"
 #include "coordinator/messages/notification_digest.h"
 #include "coordinator/messages/short_reason.h"
@@ -19,7 +20,8 @@ struct pieces {
 	bool spoken, ja;
 };
 
-/* Takes ownership of TEXT, and returns it with BEFORE and MORE appended, unless MORE is NULL or empty. */
+/* Takes ownership of TEXT, and returns it with BEFORE and MORE appended, unless MORE is NULL or
+ * empty. */
 static char *append(char *text, const char *before, const char *more)
 {
 	if (!more || !*more)

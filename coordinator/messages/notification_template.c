@@ -274,7 +274,8 @@ static bool is_blank(const char *text)
 	return text[strspn(text, " \t\r\n\001\002")] == '\0';
 }
 
-/* Removes blanks and empty lines at both ends of TEXT, which sections that are not shown leave behind. */
+/* Removes blanks and empty lines at both ends of TEXT, which sections that are not shown leave
+ * behind. */
 static void trim(char *text)
 {
 	size_t skip = strspn(text, " \t\r\n"), n = strlen(text);

@@ -6,8 +6,8 @@
 #include "coordinator/messages/notification.h"
 #include "quorate/verdict.h"
 
-/* The phrases that describe a monitor or a probe, for one kind of alert. The English words follow the name after a blank,
- * the Japanese ones directly. */
+/* The phrases that describe a monitor or a probe, for one kind of alert. The English words follow
+ * the name after a blank, the Japanese ones directly. */
 struct kind_words {
 	const char *lasts[NOTIFICATION_LANGUAGES]; /* the alert is open: "has been down" */
 	const char *over[NOTIFICATION_LANGUAGES];  /* it has closed: "works again" */
@@ -30,14 +30,16 @@ bool notification_is_about_fleet(const struct alert *alert);
 bool notification_is_about_job(const struct alert *alert);
 /* The name of the monitor, probe or objective of ALERT, or "?". */
 const char *notification_name_of(const struct alert *alert, enum notification_language language);
-/* Whether ALERT has closed without its regular end, which is a recovery or the acceptance of its new value. */
+/* Whether ALERT has closed without its regular end, which is a recovery or the acceptance of its
+ * new value. */
 bool notification_is_withdrawn(const struct alert *alert);
 /* Why ALERT has closed without a recovery, in LANGUAGE; NULL: it has not. */
 const char *notification_closed_because(
 	const struct alert *alert, enum notification_language language);
 /* When the cause of ALERT began; UNSET: it has no times. */
 int64_t notification_began_wall_ms(const struct alert *alert);
-/* The start time for the phrase `lasts`: for a flapping monitor that is down, that of the current outage. */
+/* The start time for the phrase `lasts`: for a flapping monitor that is down, that of the current
+ * outage. */
 int64_t notification_since_wall_ms(const struct alert *alert);
 /* When the cause ended or, if that is not known, when ALERT closed; UNSET: it is open. */
 int64_t notification_ended_wall_ms(const struct alert *alert);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The wording for a monitor with one seat, where seats and votes need no mention. Stored alerts keep their text, because programs read it.
- * The caller frees each text.
+ * The wording for a monitor with one seat, where seats and votes need no mention. Stored alerts
+ * keep their text, because programs read it. The caller frees each text.
  */
 #ifndef QUORATE_ONE_SEAT_H
 #define QUORATE_ONE_SEAT_H

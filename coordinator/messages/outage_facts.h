@@ -8,7 +8,8 @@
 /* A member of an alert's quorum, which is present only if it is true. */
 #define RECHECK_TIMED_OUT "recheck_timed_out"
 
-/* Whether ALERT is a flapping alert whose monitor is down now; and whether it is one that has changed and whose monitor is up. */
+/* Whether ALERT is a flapping alert whose monitor is down now; and whether it is one that has
+ * changed and whose monitor is up. */
 bool outage_facts_is_down_again(const struct alert *alert);
 bool outage_facts_works_again(const struct alert *alert);
 /* Whether EVENT only reports that a flapping monitor works again. */

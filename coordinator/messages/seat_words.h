@@ -8,7 +8,8 @@
 
 #include "proto/alert.h"
 
-/* Takes ownership of TEXT, the whole or the short reason of ALERT in any language, and returns it reworded. TEXT may be NULL. */
+/* Takes ownership of TEXT, the whole or the short reason of ALERT in any language, and returns it
+ * reworded. TEXT may be NULL. */
 char *seat_words_reword(const struct alert *alert, char *text);
 
 #endif

@@ -55,7 +55,8 @@ static char *format_check_reason(const struct alert *alert, const struct alert_r
 	return mem_strdup(ja ? reason_text_ja(reason) : reason_text_en(reason));
 }
 
-/* The reason of a flapping alert only counts the changes, so that of its present outage comes from a vote. NULL: there is none. */
+/* The reason of a flapping alert only counts the changes, so that of its present outage comes from
+ * a vote. NULL: there is none. */
 static char *format_current_outage(const struct alert *alert, enum notification_language language)
 {
 	if (!outage_facts_is_down_again(alert))
@@ -104,7 +105,8 @@ char *short_reason(const struct alert *alert, enum notification_language languag
 
 char *short_reason_constant(const struct alert *alert, enum notification_language language)
 {
-	/* These alerts are now about another failure or run, or count further changes, so their first reason would mislead. */
+	/* These alerts are now about another failure or run, or count further changes, so their
+	 * first reason would mislead. */
 	if (alert->kind == ALERT_FLAPPING || notification_is_about_job(alert) ||
 		outage_facts_is_down_again(alert) || outage_facts_follows_ban(alert) ||
 		alert->kind == ALERT_UNDETERMINED)

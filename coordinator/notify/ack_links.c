@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Messages for people have a link that acknowledges their alert. The link of a digest leads to a list, in which each alert has a
- * button of its own. Unless the message is for customers, the page also has a button that acknowledges the causes of its alerts.
+ * Messages for people have a link that acknowledges their alert. The link of a digest leads to a
+ * list, in which each alert has a button of its own. Unless the message is for customers, the page
+ * also has a button that acknowledges the causes of its alerts.
  *
- * The secret of a link exists in the message only, and in memory until the message has arrived. So the link is made when the
- * message is sent, and a repeated attempt sends the same one. After a restart a message gets another link, and both work.
+ * The secret of a link exists in the message only, and in memory until the message has arrived. So
+ * the link is made when the message is sent, and a repeated attempt sends the same one. After a
+ * restart a message gets another link, and both work.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -21,7 +23,8 @@
 
 #define LINK_LIFETIME_MS (INT64_C(14) * 86400000)
 
-/* Whether the messages of a channel are for customers: its type has the key `audience`, and that has its second value. */
+/* Whether the messages of a channel are for customers: its type has the key `audience`, and that
+ * has its second value. */
 static bool is_for_customers(const struct schema_form *options)
 {
 	for (size_t i = 0; i < options->schema->n_fields; i++) {
@@ -33,7 +36,8 @@ static bool is_for_customers(const struct schema_form *options)
 	return false;
 }
 
-/* Whether a route permits customers to acknowledge the alert of MESSAGE through the messages of C. */
+/* Whether a route permits customers to acknowledge the alert of MESSAGE through the messages of
+ * C. */
 static bool customers_may_acknowledge(const struct channel *c, const json_t *message)
 {
 	const json_t *alert = json_object_get(message, "data"),
@@ -46,7 +50,8 @@ static bool customers_may_acknowledge(const struct channel *c, const json_t *mes
 
 /* ---- which alerts */
 
-/* Like customers_may_acknowledge() for the alert CASE_ID, by the newest message about it that B sends. */
+/* Like customers_may_acknowledge() for the alert CASE_ID, by the newest message about it that B
+ * sends. */
 static bool customers_may_acknowledge_case(const struct bundle *b, const char *case_id)
 {
 	size_t i = 0;
@@ -58,7 +63,8 @@ static bool customers_may_acknowledge_case(const struct bundle *b, const char *c
 	return lets;
 }
 
-/* The cases that DIGEST lists, and that are still open. CUSTOMER: only those that customers may acknowledge. */
+/* The cases that DIGEST lists, and that are still open. CUSTOMER: only those that customers may
+ * acknowledge. */
 static json_t *list_cases(const struct bundle *b, const json_t *digest, bool customer)
 {
 	json_t *out = json_array();
@@ -73,7 +79,8 @@ static json_t *list_cases(const struct bundle *b, const json_t *digest, bool cus
 	return out;
 }
 
-/* What the link in the message of QUEUE may acknowledge: {"alert": ID} or {"cases": [CASE, …]}. NULL: nothing. */
+/* What the link in the message of QUEUE may acknowledge: {"alert": ID} or {"cases": [CASE, …]}.
+ * NULL: nothing. */
 static json_t *choose_alerts(const struct delivery_queue *queue, bool customer)
 {
 	enum event_type type = member_enum(queue->message, "type", event_type_names, EVENT_UNKNOWN);
@@ -110,7 +117,8 @@ static void permit_causes(const struct delivery_queue *queue, json_t *details)
 	json_decref(counted);
 }
 
-/* DETAILS say what the link may acknowledge. An acknowledgement through it is recorded under the name of the channel. */
+/* DETAILS say what the link may acknowledge. An acknowledgement through it is recorded under the
+ * name of the channel. */
 static char *make_link(
 	const struct channel *c, struct store_batch *b, json_t *details, bool customer)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The text of a bundle. It lists monitors and their cases, as JSON for programs and as a sentence for people, and counts
- * those for which there is no room: receivers expect less than 20 kB.
+ * The text of a bundle. It lists monitors and their cases, as JSON for programs and as a sentence
+ * for people, and counts those for which there is no room: receivers expect less than 20 kB.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -35,7 +35,8 @@ static json_t *list_entry(const json_t *alert)
 	return entry;
 }
 
-/* Appends the alert with this DOCUMENT to LIST and its name to TEXT, unless that would be too much. */
+/* Appends the alert with this DOCUMENT to LIST and its name to TEXT, unless that would be too
+ * much. */
 static bool list_add(json_t *list, struct buf *text, const json_t *document,
 	const struct alert *alert, size_t *used_bytes)
 {
@@ -75,7 +76,8 @@ static json_t *list_all(const char *const *body, size_t n, struct buf *text)
 	return list;
 }
 
-/* The URL of the list of alerts, derived from the URL of one: ".../alerts/K7F-2QX". A new reference. */
+/* The URL of the list of alerts, derived from the URL of one: ".../alerts/K7F-2QX". A new
+ * reference. */
 static json_t *list_url(const char *url)
 {
 	const char *slash = url ? strrchr(url, '/') : NULL;

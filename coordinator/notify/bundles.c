@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Bundles. People get the alerts that a mass flip held back as one message for each organization and channel. Messages
- * gather in a bundle until no further one comes. If only one came, it is sent as usual.
+ * Bundles. People get the alerts that a mass flip held back as one message for each organization
+ * and channel. Messages gather in a bundle until no further one comes. If only one came, it is sent
+ * as usual.
  *
- * The store gets the list of a bundle's messages before the bundle is sent, so that it is repeated with the same key and
- * text after a crash. Each message also keeps its own row until the bundle has been delivered or given up.
+ * The store gets the list of a bundle's messages before the bundle is sent, so that it is repeated
+ * with the same key and text after a crash. Each message also keeps its own row until the bundle
+ * has been delivered or given up.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -244,7 +246,8 @@ static bool has_room(const char **named, size_t *n, const char *organization)
 	return true;
 }
 
-/* Whether all alerts of B are outages or critical, and of one host; or all lack votes. Whoever acknowledges one of them takes care of the others too. */
+/* Whether all alerts of B are outages or critical, and of one host; or all lack votes. Whoever
+ * acknowledges one of them takes care of the others too. */
 static bool has_one_cause(const struct bundle *b)
 {
 	const char *host = b->queue[0]->first->content->facts.host;
@@ -337,7 +340,8 @@ bool bundle_leads(const struct delivery_queue *queue)
 	return queue->bundle->committed && queue->bundle->queue[0] == queue;
 }
 
-/* Whether all messages of B are the first ones of their alerts, have one topic, and so can be reported as a mass flip. */
+/* Whether all messages of B are the first ones of their alerts, have one topic, and so can be
+ * reported as a mass flip. */
 static bool is_mass_flip(const struct bundle *b)
 {
 	const char *topic = b->queue[0]->first->topic;
@@ -380,7 +384,8 @@ json_t *bundle_message(struct bundle *b)
 	char text[ID_TEXT_SIZE];
 
 	if (!b->message) {
-		/* The channel may have another name after a restart, so the name is no part of the key. */
+		/* The channel may have another name after a restart, so the name is no part of the
+		 * key. */
 		mem_set(&b->key, id_format(&b->id, text));
 		b->message = is_mass_flip(b) ? mass_message(b) : digest_message(b);
 	}

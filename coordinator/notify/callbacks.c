@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Finds the call that a provider's callback is about, and determines which keys the call offers. Few calls are in progress at a time, so the search is linear.
+ * Finds the call that a provider's callback is about, and determines which keys the call offers.
+ * Few calls are in progress at a time, so the search is linear.
  *
  * While a call lasts, a link (registry/secret_urls.h) with its secret stores what it is about:
  *
@@ -9,7 +10,8 @@
  *   alerts    their cases
  *   memo      for the channel type's resume()
  *
- * After a restart or a failover, the call is resumed from this. It then belongs to no attempt of the outbox.
+ * After a restart or a failover, the call is resumed from this. It then belongs to no attempt of
+ * the outbox.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -84,7 +86,8 @@ static bool has_action(const struct notify *n, const char *case_id)
 	return false;
 }
 
-/* Passing alerts on ends the calls about all of them, so each one that still needs attention must have a next step. */
+/* Passing alerts on ends the calls about all of them, so each one that still needs attention must
+ * have a next step. */
 static struct call_offer offer_of(const void *arg)
 {
 	const struct call_subject *s = arg;
@@ -206,7 +209,8 @@ static struct resumed_call *resume(struct notify *n, json_t *record, int64_t wai
 	return call;
 }
 
-/* The report of a call's end may have been lost, so its channel waits only for the rest of the usual time. */
+/* The report of a call's end may have been lost, so its channel waits only for the rest of the
+ * usual time. */
 void callbacks_open(struct notify *n)
 {
 	struct buf ids;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Test messages that an operator sends through a channel. They are sent at once and bypass the outbox: nothing is stored or retried, and the response is reported as it is. A receiver that would keep the test open as an incident gets a
- * second message, which ends it.
+ * Test messages that an operator sends through a channel. They are sent at once and bypass the
+ * outbox: nothing is stored or retried, and the response is reported as it is. A receiver that
+ * would keep the test open as an incident gets a second message, which ends it.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -16,7 +17,8 @@
 
 enum trial_step { TRIAL_VERIFY, TRIAL_MESSAGE, TRIAL_ENDING, TRIAL_PASSED };
 
-/* A channel that is not stored. The outbox does not list it, so it gets no alerts, and its failure is not reported. */
+/* A channel that is not stored. The outbox does not list it, so it gets no alerts, and its failure
+ * is not reported. */
 struct trial_draft {
 	struct channel channel;
 	struct channel_conf conf;

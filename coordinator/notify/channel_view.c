@@ -18,8 +18,9 @@ bool channel_view_is_limited(const struct channel *c)
 }
 
 /*
- * The DATA of a message with the time zone and the title of its organization; a new reference. Listed alerts get their own in
- * alerts.open, which has no "count", and where people read a digest of several organizations.
+ * The DATA of a message with the time zone and the title of its organization; a new reference.
+ * Listed alerts get their own in alerts.open, which has no "count", and where people read a digest
+ * of several organizations.
  */
 static json_t *with_zones(const json_t *data, const struct channel *c)
 {
@@ -34,7 +35,8 @@ static json_t *with_zones(const json_t *data, const struct channel *c)
 	return out;
 }
 
-/* A channel of `default` learns only of those customers' alerts that are routed to it, too. DATA reports a failing channel. */
+/* A channel of `default` learns only of those customers' alerts that are routed to it, too. DATA
+ * reports a failing channel. */
 static void reduce_report(const struct channel *c, json_t *data)
 {
 	size_t size_bytes;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A customer's channel gets no more than the customer's API key may read (coordinator/explain/audience.h). The outbox stores
- * whole messages and reduces them when they are sent, so the rule also covers digests and dead letters.
+ * A customer's channel gets no more than the customer's API key may read
+ * (coordinator/explain/audience.h). The outbox stores whole messages and reduces them when they are
+ * sent, so the rule also covers digests and dead letters.
  */
 #ifndef QUORATE_NOTIFY_CHANNEL_VIEW_H
 #define QUORATE_NOTIFY_CHANNEL_VIEW_H

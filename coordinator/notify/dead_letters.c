@@ -81,7 +81,8 @@ static void on_committed(void *arg, enum store_error error)
 		query_next_slice(t);
 }
 
-/* Whether LETTER can be resent: its text is known, and its channel is configured and has room for it besides MORE_BYTES. */
+/* Whether LETTER can be resent: its text is known, and its channel is configured and has room for
+ * it besides MORE_BYTES. */
 static bool can_resend(const struct notify *n, const json_t *letter, int64_t more_bytes)
 {
 	const struct channel *c = channel_find(n, member_text(letter, "channel"));

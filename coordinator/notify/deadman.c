@@ -12,8 +12,8 @@
 #include <string.h>
 
 #define TIMEOUT_MS 8000 /* shorter than the shortest interval, so that no request is left out */
-#define HEALTHY_WITHIN_MS                                                                          \
-	30000 /* the coordinator counts as unhealthy after this long without progress */
+/* The coordinator counts as unhealthy after this long without progress. */
+#define HEALTHY_WITHIN_MS 30000
 
 struct service {
 	struct deadman *all;

@@ -18,7 +18,8 @@ struct deadman_conf {
 };
 extern const struct schema deadman_conf_schema;
 
-/* Returns when (monotonic clock) the coordinator was last seen to evaluate monitors and to get responses from its store. */
+/* Returns when (monotonic clock) the coordinator was last seen to evaluate monitors and to get
+ * responses from its store. */
 typedef int64_t (*deadman_worked_fn)(void *arg);
 
 struct deadman;

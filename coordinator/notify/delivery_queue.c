@@ -117,8 +117,8 @@ size_t delivery_queue_count_ready(const struct delivery_queue *queue)
 
 /* ---- messages */
 
-/* A signature covers the key and other texts, joined by dots, so the key itself must have none. A dot in the name of a
- * channel becomes '~', which no such name contains. */
+/* A signature covers the key and other texts, joined by dots, so the key itself must have none. A
+ * dot in the name of a channel becomes '~', which no such name contains. */
 char *message_key(const char *event, const char *channel)
 {
 	char *key = mem_printf("%s_%s", event, channel);
@@ -152,7 +152,8 @@ void message_forget(json_t **message)
 	*message = NULL;
 }
 
-/* When the message FROM is given up. The wall clock may have jumped, so a message from an earlier run gets at least a tenth of the usual time. */
+/* When the message FROM is given up. The wall clock may have jumped, so a message from an earlier
+ * run gets at least a tenth of the usual time. */
 static int64_t give_up_at_ms(const struct notify *n, const struct store_message *from)
 {
 	int64_t max_wait_ms = n->times->give_up_ms,
@@ -178,7 +179,8 @@ static void count_pending(struct channel *c, const struct queued_message *m, int
 	c->pending_bytes += sign * m->size_bytes;
 }
 
-/* The queue for FROM. A message with receipts gets a separate queue (see `aside`), shared with the messages about ALERT that were sent together with it. */
+/* The queue for FROM. A message with receipts gets a separate queue (see `aside`), shared with the
+ * messages about ALERT that were sent together with it. */
 static struct delivery_queue *queue_for(
 	struct channel *c, const char *alert, const struct store_message *from, bool has_receipts)
 {

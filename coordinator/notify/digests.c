@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Channels that people read get the first message at once. What comes within the window after it waits, and is sent as one
- * digest. A message that wakes waits only for a window that another such message began. While a message is on its way, or
- * the receiver fails, the digest goes on gathering.
+ * Channels that people read get the first message at once. What comes within the window after it
+ * waits, and is sent as one digest. A message that wakes waits only for a window that another such
+ * message began. While a message is on its way, or the receiver fails, the digest goes on
+ * gathering.
  *
- * A digest is a bundle (bundles.c), which takes all messages of an alert, and not only the first one. This file only decides when the channel is ready; due.c decides what it sends then.
+ * A digest is a bundle (bundles.c), which takes all messages of an alert, and not only the first
+ * one. This file only decides when the channel is ready; due.c decides what it sends then.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -23,7 +25,8 @@
 #define WAVE_MS       62000  /* the default interval of a monitor, and some slack */
 #define HOLD_MS       1000   /* for the commits of the messages of one wake-up */
 #define RESUME_MS     5000   /* after a start, what waited before comes as one message */
-/* After this share of a daily quota, quiet messages use at most 48 more a day, and the rest is left for those that wake. */
+/* After this share of a daily quota, quiet messages use at most 48 more a day, and the rest is left
+ * for those that wake. */
 #define QUOTA_LOW_PERCENT   60
 #define QUOTA_LOW_WINDOW_MS (30 * MINUTE_MS)
 
@@ -77,7 +80,8 @@ static bool has_several_failed(const struct channel *c)
 	return c->again && c->again->next && !c->again->next->direct;
 }
 
-/* Other receivers must get the same message again, and a call has room for only a few organizations. */
+/* Other receivers must get the same message again, and a call has room for only a few
+ * organizations. */
 static bool can_merge_failed(const struct channel *c)
 {
 	return c->type && c->type->for_people && !c->type->deduplicates && !c->type->answer;
@@ -94,8 +98,8 @@ static bool is_busy(const struct channel *c)
 	       (has_several_failed(c) && !can_merge_failed(c));
 }
 
-/* When probes fail, the votes of their monitors expire over one interval, and they return in the same way. So the first of these
- * messages waits for the others, unless a critical one joins it. */
+/* When probes fail, the votes of their monitors expire over one interval, and they return in the
+ * same way. So the first of these messages waits for the others, unless a critical one joins it. */
 static void follow_wave(struct bundle *b, const struct content *content)
 {
 	int64_t window_ms = channel_window_ms(b->channel);
@@ -316,8 +320,8 @@ static bool is_significant_trait(void *arg, const struct common_trait *trait)
 	return 2 * trait->n >= all;
 }
 
-/* Adds what QUEUE has in the digest to ITEMS: an alert, whose messages become one item, or notices, which are items of their
- * own. Returns how many items these are. */
+/* Adds what QUEUE has in the digest to ITEMS: an alert, whose messages become one item, or notices,
+ * which are items of their own. Returns how many items these are. */
 static size_t add_items(struct digest_item *items, const struct delivery_queue *queue)
 {
 	const struct notify_planner *planner = &queue->channel->notify->planner;

@@ -25,7 +25,8 @@ bool direct_budget_is_low(struct notify *n, const char *channel)
 	return c && mail_budget_is_low(c);
 }
 
-/* The person's id takes the place of an alert's, so the mails to one person stay in order. Returns false if C has no room. */
+/* The person's id takes the place of an alert's, so the mails to one person stay in order. Returns
+ * false if C has no room. */
 static bool add(struct channel *c, struct store_batch *b, struct notify_posting *posting,
 	const struct direct_mail *mail, const struct id *to)
 {
@@ -45,8 +46,8 @@ static bool add(struct channel *c, struct store_batch *b, struct notify_posting 
 		.body = text,
 		.created_wall_ms = now_wall_ms,
 		.waits_since_wall_ms = now_wall_ms};
-	bool fits = !channel_rejection_reason(
-		c, text, c->notify->room_bytes / 2); /* the other half is for alerts */
+	/* The other half is for alerts. */
+	bool fits = !channel_rejection_reason(c, text, c->notify->room_bytes / 2);
 
 	if (fits) {
 		struct alert_event message;

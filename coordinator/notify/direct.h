@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * A direct mail goes through an email channel to one person who is no recipient of that channel, such as a subscriber of a status
- * page. The outbox stores it with an id instead of the address, and resolves the id at each attempt. So no message or dead letter
- * contains an address, and a person who was removed gets nothing more. Direct mails never delay the alerts of their channel.
+ * A direct mail goes through an email channel to one person who is no recipient of that channel,
+ * such as a subscriber of a status page. The outbox stores it with an id instead of the address,
+ * and resolves the id at each attempt. So no message or dead letter contains an address, and a
+ * person who was removed gets nothing more. Direct mails never delay the alerts of their channel.
  */
 #ifndef QUORATE_NOTIFY_DIRECT_H
 #define QUORATE_NOTIFY_DIRECT_H
@@ -12,7 +13,8 @@
 struct direct_mail {
 	const char *sender; /* the display name */
 	const char *subject, *text;
-	bool unconfirmed; /* anybody may have entered the address, so its rejection is no dead letter */
+	/* anybody may have entered the address, so its rejection is no dead letter */
+	bool unconfirmed;
 	const char *html; /* the same as `text`, as the content of <body>; NULL: there is none */
 };
 
@@ -32,10 +34,12 @@ typedef bool (*direct_resolve_fn)(
 /* To be called before the loop runs. */
 void direct_set_resolver(struct notify *notify, direct_resolve_fn fn, void *arg);
 
-/* Whether CHANNEL has used more than half of its daily budget for direct mails. Mails beyond the budget wait. */
+/* Whether CHANNEL has used more than half of its daily budget for direct mails. Mails beyond the
+ * budget wait. */
 bool direct_budget_is_low(struct notify *notify, const char *channel);
 
-/* Commits B together with MAIL for each of the N persons TO, and then sends these mails. Takes ownership of B. */
+/* Commits B together with MAIL for each of the N persons TO, and then sends these mails. Takes
+ * ownership of B. */
 void direct_submit(struct notify *notify, struct store_batch *b, const char *channel,
 	const struct direct_mail *mail, const struct id *to, size_t n);
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * The messages that wait for a channel for people record what its recipients have not received yet. Before each attempt, this file
- * describes them to the planner (core/planner/due.h), and builds one message for each alert from its decision. It decides nothing itself.
+ * The messages that wait for a channel for people record what its recipients have not received yet.
+ * Before each attempt, this file describes them to the planner (core/planner/due.h), and builds one
+ * message for each alert from its decision. It decides nothing itself.
  *
- * Programs get their events as they are. So does a provider that may have a part of an attempt, and recognizes its repetition.
+ * Programs get their events as they are. So does a provider that may have a part of an attempt, and
+ * recognizes its repetition.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -65,7 +67,8 @@ static struct due_backlog backlog_of(const struct delivery_queue *queue)
 			     head->content->shares_incident,
 		.delayed = queue->delayed};
 
-	/* An attempt that failed may have opened an incident. For a person, an update would most likely be the first message. */
+	/* An attempt that failed may have opened an incident. For a person, an update would most
+	 * likely be the first message. */
 	if (backlog.closes || !queue->channel->type->for_people)
 		backlog.attempted |= head->attempts > 0;
 	for (; m != last->next; m = m->next)
@@ -103,7 +106,8 @@ static bool is_needed(const struct delivery_queue *queue)
 		return has_urgent_problem(queue);
 	if (due_newest(queue)->content->settled)
 		return false;
-	/* The planner repeats a wake-up that was retracted, so the push that was left over stays quiet. */
+	/* The planner repeats a wake-up that was retracted, so the push that was left over stays
+	 * quiet. */
 	if (reach_of(c) == REACH_BOTH && planner->has_woken &&
 		!planner->has_woken(planner->arg, queue->alert, c->name))
 		return false;
@@ -116,7 +120,8 @@ static bool is_pager(const struct channel *c)
 	return reach_of(c) == REACH_WAKES && !c->type->for_people;
 }
 
-/* A pager gets a change as a trigger, which opens an incident if the first trigger was withdrawn. */
+/* A pager gets a change as a trigger, which opens an incident if the first trigger was
+ * withdrawn. */
 static bool may_open_incident(const struct delivery_queue *queue)
 {
 	const struct channel *c = queue->channel;
@@ -135,7 +140,8 @@ static bool resolves_too_early(const struct delivery_queue *queue)
 	return key != 0 && planner->has_incident && planner->has_incident(planner->arg, key);
 }
 
-/* Ends the messages that QUEUE was about to send. Without their opening, the later ones of the alert are withdrawn too. */
+/* Ends the messages that QUEUE was about to send. Without their opening, the later ones of the
+ * alert are withdrawn too. */
 static void withdraw(struct store_batch *b, struct delivery_queue *queue)
 {
 	bool whole = queue->due.retraction == RETRACT_OPENING, closed = false;
@@ -146,7 +152,8 @@ static void withdraw(struct store_batch *b, struct delivery_queue *queue)
 	}
 }
 
-/* Decides what QUEUE sends, and notes the consequences in B. Returns whether it has other messages than at its last attempt. */
+/* Decides what QUEUE sends, and notes the consequences in B. Returns whether it has other messages
+ * than at its last attempt. */
 static bool decide_due(struct store_batch *b, struct delivery_queue *queue, bool repeats)
 {
 	const struct channel *c = queue->channel;
@@ -164,7 +171,8 @@ static bool decide_due(struct store_batch *b, struct delivery_queue *queue, bool
 	queue->due = due_reduce_backlog(reach_of(c), &backlog, needed);
 	queue->due.sends &= needed || !may_open_incident(queue);
 	queue->due.sends &= !resolves_too_early(queue);
-	/* The closing would have replaced these messages, which still say that the monitor is down. */
+	/* The closing would have replaced these messages, which still say that the monitor is
+	 * down. */
 	queue->due.sends &= !queue->awaits_closing || backlog.closes || !c->type->for_people;
 	/* Only a new incident undoes an acknowledgement. */
 	queue->due.wakes |= needed && is_pager(c) && due_newest(queue)->content->reopens;
@@ -234,7 +242,8 @@ struct delivery_queue *due_settle(struct store_batch *b, struct delivery_queue *
 
 /* ---- the message */
 
-/* The newest message has the facts, but an earlier one may say better why the recipient is notified. */
+/* The newest message has the facts, but an earlier one may say better why the recipient is
+ * notified. */
 static enum event_type type_of(const struct delivery_queue *queue)
 {
 	const struct queued_message *m = queue->first, *last = due_newest(queue);
@@ -272,7 +281,8 @@ json_t *due_message(const struct delivery_queue *queue)
 	return message;
 }
 
-/* Of several alerts, one with wake_after makes the message loud, but only all of them make it silent. */
+/* Of several alerts, one with wake_after makes the message loud, but only all of them make it
+ * silent. */
 void due_mark_loudness(struct delivery_queue *leader)
 {
 	const struct channel *c = leader->channel;

@@ -20,14 +20,16 @@ static bool is_about_sibling(const struct channel *c, const char *about)
 	       strcmp(about, c->name) != 0;
 }
 
-/* A problem of the coordinator itself lists recipients only if no channel of coordinator.yml accepts it. */
+/* A problem of the coordinator itself lists recipients only if no channel of coordinator.yml
+ * accepts it. */
 static bool is_own_problem(const struct channel *c, const json_t *data)
 {
 	return !channel_view_is_limited(c) && !json_object_get(data, "channel") &&
 	       json_object_get(data, "recipients");
 }
 
-/* Earlier releases have stored problems without recipients, and have notified all channels of them. */
+/* Earlier releases have stored problems without recipients, and have notified all channels of
+ * them. */
 static bool is_recipient(const struct channel *c, const json_t *data)
 {
 	const json_t *recipients = json_object_get(data, "recipients"), *one;

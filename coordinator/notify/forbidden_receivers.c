@@ -22,7 +22,8 @@ struct receiver_review {
 	bool has_permitted_address;
 };
 
-/* Returns "http://HOST:PORT" for the receiver of C, whatever its protocol. NULL: it is a provider's usual API, which is public. */
+/* Returns "http://HOST:PORT" for the receiver of C, whatever its protocol. NULL: it is a provider's
+ * usual API, which is public. */
 static char *origin_of(const struct channel *c)
 {
 	const struct schema *type = c->conf->to.schema;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Messages that do not wait for the database: new outages, when the database has not responded for a long time. */
+/* Messages that do not wait for the database: new outages, when the database has not responded for
+ * a long time. */
 #include "coordinator/notify/notify_internal.h"
 
 #include <string.h>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Limits the direct mails of a channel in any 24 hours, so that subscribers cannot use up the provider's quota, which alerts need.
- * Providers count in a moving window, and so does this file, by the hour. The counts survive a restart and a failover.
+ * Limits the direct mails of a channel in any 24 hours, so that subscribers cannot use up the
+ * provider's quota, which alerts need. Providers count in a moving window, and so does this file,
+ * by the hour. The counts survive a restart and a failover.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -10,7 +11,8 @@
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 
-/* Moves B to the current hour, and returns its sum. If the clock was set back, the counts keep their age. */
+/* Moves B to the current hour, and returns its sum. If the clock was set back, the counts keep
+ * their age. */
 static int64_t spent(struct mail_budget *b)
 {
 	int64_t hour = clock_wall_ms() / HOUR_MS, passed = hour > b->hour ? hour - b->hour : 0,

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * While the coordinator is offline, messages about that loss pile up: its probe is excluded, its monitors are undetermined, and its
- * channels fail. They are out of date when they can be delivered. So a channel for people holds them in a bundle until their alerts
- * have closed, and then sends one digest with the member "offline". An alert that becomes critical, or outlasts the loss, leaves
- * the bundle, and is sent as usual.
+ * While the coordinator is offline, messages about that loss pile up: its probe is excluded, its
+ * monitors are undetermined, and its channels fail. They are out of date when they can be
+ * delivered. So a channel for people holds them in a bundle until their alerts have closed, and
+ * then sends one digest with the member "offline". An alert that becomes critical, or outlasts the
+ * loss, leaves the bundle, and is sent as usual.
  */
 #include "coordinator/notify/offline_message.h"
 
@@ -13,7 +14,8 @@
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 
-/* The connection may work although the probe's self-test fails, so a channel is tried again after this time. */
+/* The connection may work although the probe's self-test fails, so a channel is tried again after
+ * this time. */
 #define RETRY_MS (10 * MINUTE_MS)
 /* After the loss, monitors with an interval of up to five minutes get the time to vote. */
 #define SETTLE_MS      (6 * MINUTE_MS)
@@ -53,7 +55,8 @@ static bool follows_its_report(const struct queued_message *m)
 	return earlier != m;
 }
 
-/* Whether the loss explains all messages of QUEUE, and the recipient knows nothing of their subject. */
+/* Whether the loss explains all messages of QUEUE, and the recipient knows nothing of their
+ * subject. */
 static bool is_about_loss(const struct delivery_queue *queue)
 {
 	const struct notify *n = queue->channel->notify;
@@ -207,7 +210,8 @@ bool offline_message_gather(struct delivery_queue *queue)
 	}
 	bundle_add(hold, queue);
 	queue->delayed = c->failed_at_ms >= c->notify->offline_from_ms;
-	/* Its attempts have reached nobody, and would keep it out of a digest if it leaves the hold. */
+	/* Its attempts have reached nobody, and would keep it out of a digest if it leaves the
+	 * hold. */
 	queue->first->attempts = 0;
 	return true;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Reports to the outbox that the coordinator has lost its Internet connection, so that people get one message about the loss. */
+/* Reports to the outbox that the coordinator has lost its Internet connection, so that people get
+ * one message about the loss. */
 #ifndef QUORATE_NOTIFY_OFFLINE_MESSAGE_H
 #define QUORATE_NOTIFY_OFFLINE_MESSAGE_H
 

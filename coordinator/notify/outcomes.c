@@ -2,11 +2,14 @@
 /*
  * Acts on the outcome of an attempt: its messages end, or wait for another one.
  *
- * While a receiver fails, each new message is tried once. Of the messages that failed, one at a time is tried again. As
- * soon as the receiver accepts a message, all others are sent. A message that fails while the receiver accepts others
- * waits by itself, so that it does not hold up messages about other alerts.
+ * While a receiver fails, each new message is tried once. Of the messages that failed, one at a
+ * time is tried again. As soon as the receiver accepts a message, all others are sent. A message
+ * that fails while the receiver accepts others waits by itself, so that it does not hold up
+ * messages about other alerts.
  *
- * A rejection of the account is such a failure, and is reported at once. The rejection of a message may be one of the account that its type does not recognize, so a channel counts as failing from any rejection until its receiver accepts a message.
+ * A rejection of the account is such a failure, and is reported at once. The rejection of a message
+ * may be one of the account that its type does not recognize, so a channel counts as failing from
+ * any rejection until its receiver accepts a message.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -19,7 +22,8 @@
 #include <stdlib.h>
 #include <utlist.h>
 
-/* A receiver may ask for pauses. If they add up to more than this without an accepted message, the channel is failing. */
+/* A receiver may ask for pauses. If they add up to more than this without an accepted message, the
+ * channel is failing. */
 #define PAUSE_USUAL_MS MINUTE_MS
 /* After this many rejections of old messages in a row, the account counts as rejected again. */
 #define REFUSED_ALONE_MAX 6
@@ -40,7 +44,8 @@ const struct outbox_times outbox_times_standard = {
 
 /* ---- state changes of messages */
 
-/* The N queues whose messages are sent when *QUEUE sends: *QUEUE alone, or all queues of the bundle that it leads. */
+/* The N queues whose messages are sent when *QUEUE sends: *QUEUE alone, or all queues of the bundle
+ * that it leads. */
 static struct delivery_queue **sent_by(struct delivery_queue **queue, size_t *n)
 {
 	struct bundle *bundle = (*queue)->bundle;
@@ -125,7 +130,8 @@ static void wait_alone(struct delivery_queue *queue)
 		throttle_wait_ms(queue->channel->notify->times->alone, ++queue->first->refusals));
 }
 
-/* An attempt with the messages that QUEUE sends has failed because of ERROR. ALONE: the receiver accepts other messages. */
+/* An attempt with the messages that QUEUE sends has failed because of ERROR. ALONE: the receiver
+ * accepts other messages. */
 static void fail_messages(struct delivery_queue *queue, const char *error, bool is_alone)
 {
 	size_t n;
@@ -139,7 +145,8 @@ static void fail_messages(struct delivery_queue *queue, const char *error, bool 
 		delivery_queue_move(queue, QUEUE_AGAIN);
 }
 
-/* The receiver of C has accepted a message, so the messages that had failed before are sent at once. */
+/* The receiver of C has accepted a message, so the messages that had failed before are sent at
+ * once. */
 static void retry_all(struct channel *c)
 {
 	c->refused_alone = 0;
@@ -159,7 +166,8 @@ void channel_resume(struct channel *c)
 	channel_set_trouble(c, NULL);
 }
 
-/* Of the messages that QUEUE sends, those with the newest state of an open alert wait until UNTIL_MS. The others are given up. */
+/* Of the messages that QUEUE sends, those with the newest state of an open alert wait until
+ * UNTIL_MS. The others are given up. */
 static void keep_newest(struct delivery_queue *queue, int64_t until_ms)
 {
 	struct store *store = queue->channel->notify->store;
@@ -229,7 +237,8 @@ static void on_busy(struct channel *c, const struct delivery_result *result, int
 		channel_set_trouble(c, result->error);
 }
 
-/* Sets or clears the trouble of C. A stopped channel keeps its reason, whatever the outcome of messages that were in flight. */
+/* Sets or clears the trouble of C. A stopped channel keeps its reason, whatever the outcome of
+ * messages that were in flight. */
 static void update_channel_health(struct channel *c, const char *why)
 {
 	if (c->state)
@@ -262,7 +271,8 @@ static void on_final(
 	retry_all(c);
 }
 
-/* A call has settled nothing. Messages that have had all their calls are given up, and they are the oldest of their queues. */
+/* A call has settled nothing. Messages that have had all their calls are given up, and they are the
+ * oldest of their queues. */
 static void on_unanswered(
 	struct delivery_queue *queue, const struct delivery_result *result, int64_t now_ms)
 {
@@ -293,7 +303,8 @@ static void on_unanswered(
 	retry_all(c);
 }
 
-/* The receiver accepts other messages, so its rejection is not about the account. One alert must not hold up a whole digest. */
+/* The receiver accepts other messages, so its rejection is not about the account. One alert must
+ * not hold up a whole digest. */
 static void on_refused_alone(struct delivery_queue *queue, const struct delivery_result *result)
 {
 	size_t n;
@@ -308,15 +319,16 @@ static void on_refused_alone(struct delivery_queue *queue, const struct delivery
 			due_report(sent[i], false);
 }
 
-/* Some recipients still wait for the messages that QUEUE sends. The others must get newer messages meanwhile. */
+/* Some recipients still wait for the messages that QUEUE sends. The others must get newer messages
+ * meanwhile. */
 static void on_partial(
 	struct delivery_queue *queue, const struct delivery_result *result, int64_t now_ms)
 {
 	struct channel *c = queue->channel;
 	size_t n;
 	struct delivery_queue **sent = sent_by(&queue, &n);
-	bool direct =
-		queue->direct; /* its only recipient was deferred, which shows nothing about the channel */
+	/* Its only recipient was deferred, which shows nothing about the channel. */
+	bool direct = queue->direct;
 	if (direct)
 		throttle_cancelled(&c->throttle);
 	else
@@ -402,7 +414,8 @@ void attempt_done(void *arg, const struct delivery_result *result)
 		stop_channel(c, result->error);
 		break;
 	}
-	/* channel_give_up() skips messages in flight, and against a silent receiver a message is in flight nearly all the time. */
+	/* channel_give_up() skips messages in flight, and against a silent receiver a message is in
+	 * flight nearly all the time. */
 	if ((result->outcome == DELIVERY_FAILED || result->outcome == DELIVERY_DENIED ||
 		    result->outcome == DELIVERY_BUSY) &&
 		is_overdue(queue, now_ms))

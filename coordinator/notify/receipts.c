@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Messages that some recipients of a channel have, and others have not. The channel type describes this in receipts, and gets
- * them back at the next attempt. They are stored with the last error, so they survive a restart, and they appear in the status of the message: "450 try again later [recipients: a@example.com: delivered, b@example.com: waiting (450)]".
+ * Messages that some recipients of a channel have, and others have not. The channel type describes
+ * this in receipts, and gets them back at the next attempt. They are stored with the last error, so
+ * they survive a restart, and they appear in the status of the message: "450 try again later
+ * [recipients: a@example.com: delivered, b@example.com: waiting (450)]".
  */
 #include "coordinator/notify/notify_internal.h"
 

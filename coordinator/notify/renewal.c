@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Uses the credentials of a channel once a day, even if it has no messages. So they do not expire for lack of use, and a revoked
- * one is reported before an alert needs it. A renewal posts nothing.
+ * Uses the credentials of a channel once a day, even if it has no messages. So they do not expire
+ * for lack of use, and a revoked one is reported before an alert needs it. A renewal posts nothing.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -15,7 +15,8 @@
 #define EVERY_MS DAY_MS
 #define RETRY_MS (2 * MINUTE_MS) /* twice before a failure is reported */
 
-/* This identifies a renewal's trouble, also after a reload or a restart. A renewal cannot show that any other trouble is over. */
+/* This identifies a renewal's trouble, also after a reload or a restart. A renewal cannot show that
+ * any other trouble is over. */
 #define TROUBLE "the credentials cannot be renewed: "
 
 struct renewal {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Some receivers forget an alert that is not resent periodically. Their channels get their open alerts at regular times, in
- * messages of the type "alerts.open". These messages bypass the outbox: the next round has everything again, so nothing is
- * stored or tried again.
+ * Some receivers forget an alert that is not resent periodically. Their channels get their open
+ * alerts at regular times, in messages of the type "alerts.open". These messages bypass the outbox:
+ * the next round has everything again, so nothing is stored or tried again.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -23,9 +23,10 @@ struct repeating {
 	const struct channel_type *type;
 	int64_t every_ms;
 	struct timer timer; /* runs until the next round begins */
-	json_t *alerts; /* of this round: their cases, or their documents; NULL: there is no round */
-	size_t sent;    /* how many of them the receiver has */
-	size_t n;       /* how many are in the message that is on its way */
+	/* Of this round: their cases, or their documents; NULL: there is no round. */
+	json_t *alerts;
+	size_t sent;               /* how many of them the receiver has */
+	size_t n;                  /* how many are in the message that is on its way */
 	bool open[SLICE_MAX];      /* which of these were open when the message was made */
 	struct delivery *delivery; /* the message that is on its way; NULL: there is none */
 };
@@ -54,7 +55,8 @@ static json_t *document_of(const struct notify *n, json_t *item)
 	return document;
 }
 
-/* Replaces the next items of the round by whole documents, and removes those of which there are none. */
+/* Replaces the next items of the round by whole documents, and removes those of which there are
+ * none. */
 static void complete_slice(struct repeating *r)
 {
 	const struct notify *n = r->channel->notify;
@@ -87,8 +89,8 @@ static json_t *make_body(struct repeating *r)
 	return body;
 }
 
-/* An alert may have closed while the message said that it is open, and the receiver may have got this message after the
- * one about the end. So the end is sent once more. */
+/* An alert may have closed while the message said that it is open, and the receiver may have got
+ * this message after the one about the end. So the end is sent once more. */
 static void repeat_ends(struct repeating *r)
 {
 	for (size_t i = 0; i < r->n; i++) {

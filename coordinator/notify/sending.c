@@ -48,7 +48,8 @@ void claims_free(struct notify *n)
 		claim_free(claim);
 }
 
-/* The message that QUEUE sends: its head, or the bundle that it leads. FROM_MEMORY: the database does not know of it yet. */
+/* The message that QUEUE sends: its head, or the bundle that it leads. FROM_MEMORY: the database
+ * does not know of it yet. */
 static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_memory)
 {
 	channel_view_apply(queue->channel, queue->message);
@@ -62,7 +63,8 @@ static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_mem
 		.timeout_ms = queue->channel->conf->timeout_ms};
 }
 
-/* The message has nothing for this receiver. It counts as sent, or as dead with ERROR, but shows nothing about the channel's health. */
+/* The message has nothing for this receiver. It counts as sent, or as dead with ERROR, but shows
+ * nothing about the channel's health. */
 static void skip_delivery(struct delivery_queue *queue, const char *error)
 {
 	struct channel *c = queue->channel;
@@ -96,7 +98,8 @@ bool notify_may_send(const struct notify *n)
 	return !n->may_send || n->may_send(n->may_send_arg);
 }
 
-/* Requeues the message of QUEUE without sending it. The claim is undone, so that the next sender knows that it was not delivered. */
+/* Requeues the message of QUEUE without sending it. The claim is undone, so that the next sender
+ * knows that it was not delivered. */
 static void requeue(struct delivery_queue *queue)
 {
 	struct channel *c = queue->channel;
@@ -124,7 +127,8 @@ static void on_claimed(void *arg, enum store_error error)
 	start_delivery(queue, false);
 }
 
-/* Whether QUEUE has something to send that need not wait for the database. A digest has one of these messages at least. */
+/* Whether QUEUE has something to send that need not wait for the database. A digest has one of
+ * these messages at least. */
 static bool may_send_from_memory(const struct delivery_queue *queue)
 {
 	const struct bundle *b = queue->bundle;
@@ -159,7 +163,8 @@ static struct delivery_queue *claim_due(
 	return queue;
 }
 
-/* Sends without waiting for the commit. The store writes the claim, and then the outcome, as soon as the database responds. */
+/* Sends without waiting for the commit. The store writes the claim, and then the outcome, as soon
+ * as the database responds. */
 static void deliver_from_memory(struct delivery_queue *queue, int64_t now_ms)
 {
 	struct store *store = queue->channel->notify->store;
@@ -195,7 +200,8 @@ static void begin_delivery(struct delivery_queue *queue, int64_t now_ms)
 		store, b, STORE_EVENTUALLY, queue ? on_claimed : NULL, queue ? queue->claim : NULL);
 }
 
-/* The first queue of LIST, unless it has direct mails and their budget is used up. Alerts precede all direct mails. */
+/* The first queue of LIST, unless it has direct mails and their budget is used up. Alerts precede
+ * all direct mails. */
 static struct delivery_queue *first_allowed(struct delivery_queue *list)
 {
 	return list && (!list->direct || mail_budget_admits(list->channel)) ? list : NULL;

@@ -80,7 +80,8 @@ void throttle_failed(struct throttle *p, int64_t now_ms)
 void throttle_failed_for(struct throttle *p, int64_t wait_ms, int64_t now_ms)
 {
 	p->in_flight--;
-	/* Meanwhile each new message is tried once. Such failures belong to the same outage, so they do not extend the backoff. */
+	/* Meanwhile each new message is tried once. Such failures belong to the same outage, so
+	 * they do not extend the backoff. */
 	if (p->failures > 0 && now_ms < p->again_at_ms)
 		return;
 	p->failures++;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Channels of coordinator.yml that name an unknown organization. That is only a warning, since it may be created later. */
+/* Channels of coordinator.yml that name an unknown organization. That is only a warning, since it
+ * may be created later. */
 #ifndef QUORATE_NOTIFY_UNKNOWN_ORGANIZATIONS_H
 #define QUORATE_NOTIFY_UNKNOWN_ORGANIZATIONS_H
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Stages the objects of a request type by type, and the removal of those that their source no longer has. */
+/* Stages the objects of a request type by type, and the removal of those that their source no
+ * longer has. */
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
@@ -88,7 +89,8 @@ json_t *apply_add_result(struct applying *a, const char *noun, enum plan_kind ki
 	return result;
 }
 
-/* A recurring window is shown with its time zone, because the default differs from that of routes and rotas. */
+/* A recurring window is shown with its time zone, because the default differs from that of routes
+ * and rotas. */
 static void add_schedule(json_t *result, const struct maintenance *mt)
 {
 	json_t *document = schema_encode(&maintenance_schema, 0, mt);
@@ -209,7 +211,8 @@ static json_t *index_identities(struct applying *a, const struct object_type *ty
 	return index;
 }
 
-/* Finds the stored object that WRITTEN replaces; each is found once. Problems are reported when the object is staged. */
+/* Finds the stored object that WRITTEN replaces; each is found once. Problems are reported when the
+ * object is staged. */
 static const void *claim_match(struct applying *a, const struct object_type *type, void *written)
 {
 	struct problems ignored = {0};
@@ -286,7 +289,8 @@ static json_t *index_names(const json_t *list)
 	return index;
 }
 
-/* How often the request defines the object IN at position I; 0 if a later definition replaces this one. */
+/* How often the request defines the object IN at position I; 0 if a later definition replaces this
+ * one. */
 static size_t count_definitions(const struct applying *a, const json_t *in, size_t i)
 {
 	char *name = written_name(in);
@@ -316,7 +320,8 @@ static bool declare(struct applying *a, const json_t *in, const char *path, stru
 
 /* ---- one object */
 
-/* An author who may not change a type gets one message for all cases, which reveals nothing about stored objects. */
+/* An author who may not change a type gets one message for all cases, which reveals nothing about
+ * stored objects. */
 static const struct staged *put_unchanged(
 	struct applying *a, const struct put *put, struct problems *p)
 {
@@ -384,7 +389,8 @@ static bool has_others(const json_t *organizations)
 	       (first && strcmp(first, ORGANIZATION_DEFAULT) != 0);
 }
 
-/* Services and labels without an organization would select the monitors of all customers, now or later. */
+/* Services and labels without an organization would select the monitors of all customers, now or
+ * later. */
 static enum ownership find_ownership(
 	struct applying *a, const struct object_type *type, void *written)
 {
@@ -505,7 +511,8 @@ static bool type_step(struct applying *a, const struct object_type *type, bool m
 		a->at++;
 		return true;
 	}
-	/* An object with a problem would look like one that the source no longer has, and be pruned. */
+	/* An object with a problem would look like one that the source no longer has, and be
+	 * pruned. */
 	if (a->request.source->prune && a->problems.total == 0 && monitors_valid)
 		prune(a, type);
 	return false;

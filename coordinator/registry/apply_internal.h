@@ -12,7 +12,8 @@ struct applying {
 	json_t *index;   /* made in the first step of each type; see there */
 	json_t *kept;    /* the ids of the stored objects that the request has, as a set */
 	json_t *results; /* see apply_results() */
-	json_t *claimed; /* the records of leftovers.h whose organizations the request declares, by name */
+	/* The records of leftovers.h whose organizations the request declares, by name. */
+	json_t *claimed;
 	bool changes; /* a result is not "unchanged" */
 	struct problems problems;
 	size_t of_source, pruned; /* stored objects of the source, and those that are removed */
@@ -29,7 +30,8 @@ void apply_check_source(const struct applying *a, const char *name, const char *
 
 /* ---- apply_leftovers.c */
 
-/* Stages the removal of the remaining objects of the pruned organizations. Call it after all other objects are staged. */
+/* Stages the removal of the remaining objects of the pruned organizations. Call it after all other
+ * objects are staged. */
 void apply_set_aside(struct applying *a, struct problems *p);
 /* The request declares the organization NAME. */
 void apply_claim_leftovers(struct applying *a, const char *name);
@@ -52,9 +54,11 @@ struct rota;
 struct rota_exception;
 /* Whether the document of a channel or a person has NAME under `formerly`. */
 bool receivers_item_was_called(const json_t *channel, const char *name);
-/* NAME, or the name of the channel or person of RC that has replaced it with `formerly`; a new text. */
+/* NAME, or the name of the channel or person of RC that has replaced it with `formerly`; a new
+ * text. */
 char *receivers_present_name(const struct receivers *rc, const char *name);
-/* The next take-over of OLD, following AFTER (may be NULL), that has not ended at WALL_MS and that no rota of RC has; or NULL. */
+/* The next take-over of OLD, following AFTER (may be NULL), that has not ended at WALL_MS and that
+ * no rota of RC has; or NULL. */
 const struct rota_exception *rota_lost_take_over(const struct rota *old,
 	const struct rota_exception *after, const struct receivers *rc, int64_t wall_ms);
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Sets aside the remaining objects of a pruned organization, and restores or deletes them when a request declares the name again. See leftovers.h. */
+/* Sets aside the remaining objects of a pruned organization, and restores or deletes them when a
+ * request declares the name again. See leftovers.h. */
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/leftovers.h"
 #include "coordinator/registry/internal.h"
@@ -26,7 +27,8 @@ static json_t *add_result(struct applying *a, const struct object_type *type, en
 
 /* ---- pruning */
 
-/* An organization whose registration is pruned still exists if the request has one of its objects. */
+/* An organization whose registration is pruned still exists if the request has one of its
+ * objects. */
 static bool is_still_in_use(const struct applying *a, const char *name)
 {
 	const json_t *result;
@@ -51,7 +53,8 @@ static void set_type_aside(
 		}
 }
 
-/* RESULT is that of the removal of an organization. transaction_check() reports what prevents it. */
+/* RESULT is that of the removal of an organization. transaction_check() reports what prevents
+ * it. */
 static void set_aside(struct applying *a, json_t *result, struct problems *p)
 {
 	const char *name = member_text(result, "name"), *source = a->request.source->name;

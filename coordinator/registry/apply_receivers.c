@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Files have channels, groups, routes and rotas one by one, while the registry has one document for each organization. This file merges
- * the items of a request into these documents, and reports changes and problems for the single items again.
+ * Files have channels, groups, routes and rotas one by one, while the registry has one document for
+ * each organization. This file merges the items of a request into these documents, and reports
+ * changes and problems for the single items again.
  */
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/coverage.h"
@@ -78,7 +79,8 @@ static const char *owner_of(struct applying *a, const json_t *item, const char *
 	return NULL;
 }
 
-/* {ORGANIZATION: {LIST: [position in the request]}}; for pruning, also the organizations that the request does not name. */
+/* {ORGANIZATION: {LIST: [position in the request]}}; for pruning, also the organizations that the
+ * request does not name. */
 static json_t *index_organizations(struct applying *a)
 {
 	json_t *index = json_object(), *item;
@@ -117,8 +119,9 @@ static json_t *find_take_over(const json_t *list, const json_t *exception)
 }
 
 /*
- * A rota that lists exceptions replaces all of them, so the take-overs of OLD (may be NULL) are added to its list. Those of an
- * export are created only together with their rota: an old file must not bring back one that was cancelled.
+ * A rota that lists exceptions replaces all of them, so the take-overs of OLD (may be NULL) are
+ * added to its list. Those of an export are created only together with their rota: an old file must
+ * not bring back one that was cancelled.
  */
 static void keep_take_overs(json_t *item, const json_t *old)
 {
@@ -215,9 +218,10 @@ static bool is_named_by_page(const struct merge *m, const char *name)
 }
 
 /*
- * A new item with the settings of a pruned one is that one under another name. Without `formerly`, its recipient would be woken again
- * for each open alert, and would never get the end of the earlier messages. The next apply removes this `formerly` again, so a status
- * page must not come to depend on it.
+ * A new item with the settings of a pruned one is that one under another name. Without `formerly`,
+ * its recipient would be woken again for each open alert, and would never get the end of the
+ * earlier messages. The next apply removes this `formerly` again, so a status page must not come to
+ * depend on it.
  */
 static void note_renames(struct merge *m, const struct receivers_list *list)
 {
@@ -323,7 +327,8 @@ static json_t *with_source(const json_t *document, const json_t *sources,
 	return item;
 }
 
-/* A file does not have the overrides, so its author does not know that they are removed with the rota NAME. */
+/* A file does not have the overrides, so its author does not know that they are removed with the
+ * rota NAME. */
 static void warn_of_overrides(const struct merge *m, const char *name, json_t *result)
 {
 	const struct rota *rota = rota_find(m->old, name);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The audit log: who changed what, when, and what it was before. An entry is committed with its change, or not at all. Entries
- * have no secrets.
+ * The audit log: who changed what, when, and what it was before. An entry is committed with its
+ * change, or not at all. Entries have no secrets.
  */
 #include "coordinator/registry/seals.h"
 #include "coordinator/registry/internal.h"

@@ -19,7 +19,8 @@
 #define MONTHS_KEPT 24
 #define JUMP_LEAST  20 /* monitors; a jump is also at least half of them */
 
-/* The document: {"months": {"2026-12": [MONITORS, PROBES]}, "counted_at": ..., "monitors": those at the beginning of the day}. */
+/* The document: {"months": {"2026-12": [MONITORS, PROBES]}, "counted_at": ..., "monitors": those at
+ * the beginning of the day}. */
 struct census {
 	struct id id;
 	json_t *document;
@@ -196,7 +197,8 @@ static bool has_jumped(int64_t before, int64_t now)
 	return before > 0 && change >= JUMP_LEAST && 2 * change >= before;
 }
 
-/* Reports a jump since the baseline count. The current count becomes the baseline after a day or after a jump. Returns whether it did. */
+/* Reports a jump since the baseline count. The current count becomes the baseline after a day or
+ * after a jump. Returns whether it did. */
 static bool compare_day(struct census *c, int64_t wall_ms, census_fn fn, void *arg)
 {
 	int64_t since_wall_ms = json_integer_value(json_object_get(c->document, "since_wall_ms"));

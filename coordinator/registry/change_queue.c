@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* A change is validated, given to the store, applied in memory once it is committed, and passed on to the listeners. Commits and changes have the same order (there is one worker), so a later change never reads an older state than an earlier one has written. */
+/*
+ * A change is validated, given to the store, applied in memory once it is committed, and passed on
+ * to the listeners. Commits and changes have the same order (there is one worker), so a later
+ * change never reads an older state than an earlier one has written.
+ */
 #include "coordinator/registry/leftovers.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/listings.h"
@@ -11,8 +15,8 @@
 #include <string.h>
 #include <utlist.h>
 
-#define AT_ONCE_MAX                                                                                \
-	50 /* a plan with at most so many items is processed without yielding to the loop */
+/* A plan with at most so many items is processed without yielding to the loop. */
+#define AT_ONCE_MAX 50
 
 void change_free(struct change *change)
 {
@@ -51,9 +55,8 @@ static bool apply_step(void *arg)
 	struct registry *r = arg;
 	struct change *change = r->committed;
 
-	if (change->left <= 1 ||
-		change->error !=
-			STORE_OK) /* the last step: nothing collides with the change any more */
+	/* The last step: nothing collides with the change any more. */
+	if (change->left <= 1 || change->error != STORE_OK)
 		DL_DELETE(r->changes, change);
 	if (change->error != STORE_OK && change->transaction)
 		leftovers_undo(change->transaction);
@@ -133,7 +136,8 @@ bool change_reserves(const struct registry *r, enum store_kind kind, const char 
 	return false;
 }
 
-/* ---- removal of probes and monitors: they are looked up again after the commit, since they may have been replaced */
+/* ---- removal of probes and monitors: they are looked up again after the commit, since they may
+ * have been replaced */
 
 void registry_drop_monitor(struct registry *r, const struct id *id)
 {

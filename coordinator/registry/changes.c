@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* What differs between two versions of an object: [{"path", "from", "to"}]. Secrets are compared, but shown as "[redacted]". */
+/* What differs between two versions of an object: [{"path", "from", "to"}]. Secrets are compared,
+ * but shown as "[redacted]". */
 #include "coordinator/registry/internal.h"
 
 #include "proto/base/mem.h"
@@ -128,7 +129,8 @@ static void diff_by_position(struct side from, struct side to, const char *path,
 
 /* ---- documents */
 
-/* Objects are compared member by member, lists of objects item by item, and everything else as a whole. */
+/* Objects are compared member by member, lists of objects item by item, and everything else as a
+ * whole. */
 static void diff(struct side from, struct side to, const char *path, json_t *changes)
 {
 	const char *name;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The candidates of each kind of reference, with their display names, and the validator that decides about them. */
+/* The candidates of each kind of reference, with their display names, and the validator that
+ * decides about them. */
 #include "coordinator/registry/choices.h"
 
 #include "coordinator/calendar/recurrence.h"
@@ -116,7 +117,8 @@ static void offer_way(struct choices *c, const struct receivers *rc, const struc
 
 	json_array_foreach (rc->channels, i, channel)
 		exists |= json_object_get(channel, person_ways[way].type) != NULL;
-	/* Names may have dots, and an item with the same name as this way of a rota has precedence. */
+	/* Names may have dots, and an item with the same name as this way of a rota has
+	 * precedence. */
 	if (owner->type == CHOICE_PERSON || rota_way_find(rc, value).rota)
 		choices_offer(c,
 			&(struct choice){CHOICE_WAY, value, text, owner->note, .unusual = !exists});
@@ -293,7 +295,8 @@ static bool accepts_selected(const struct choice_query *q, const char *value)
 
 /* ---- secrets and time zones */
 
-/* The dashboard stores a typed credential as NAME.auto-XXXXXXXX, and removes that secret with its one use. */
+/* The dashboard stores a typed credential as NAME.auto-XXXXXXXX, and removes that secret with its
+ * one use. */
 static bool is_generated(const char *name)
 {
 	const char *end = strrchr(name, '.');

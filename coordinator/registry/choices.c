@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Searches and orders choices. Only the best ones are kept and validated, so memory does not grow with the number of monitors. */
+/* Searches and orders choices. Only the best ones are kept and validated, so memory does not grow
+ * with the number of monitors. */
 #include "coordinator/registry/choices.h"
 
 #include "coordinator/registry/names.h"
@@ -83,7 +84,8 @@ static bool has_words(const struct choices *c, const char *a, const char *b, con
 	return true;
 }
 
-/* TEXT is the folded text of CHOICE. Any digit is in the id of a monitor, so only the whole id matches. */
+/* TEXT is the folded text of CHOICE. Any digit is in the id of a monitor, so only the whole id
+ * matches. */
 static enum match match_of(const struct choices *c, const struct choice *choice, const char *text)
 {
 	if (c->words.n == 0)

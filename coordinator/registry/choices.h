@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The values that a field with `.refers` can have, for the pickers of forms. A kind only proposes candidates. Whether one is
- * offered is decided by the function that validates a save, so no rule is written twice.
+ * The values that a field with `.refers` can have, for the pickers of forms. A kind only proposes
+ * candidates. Whether one is offered is decided by the function that validates a save, so no rule
+ * is written twice.
  */
 #ifndef QUORATE_REGISTRY_CHOICES_H
 #define QUORATE_REGISTRY_CHOICES_H
@@ -53,7 +54,8 @@ struct choice_kind {
 	const char *name; /* as in `.refers` */
 	enum role role;   /* the lowest that has a form with such a field */
 	bool owned;       /* the object always has an organization, by default that of the key */
-	/* One of these calls choices_offer() for each candidate: of the whole registry, or of one monitor that the query covers. */
+	/* One of these calls choices_offer() for each candidate: of the whole registry, or of one
+	 * monitor that the query covers. */
 	void (*propose)(struct choices *c, const struct choice_query *q);
 	void (*propose_of)(
 		struct choices *c, const struct choice_query *q, const struct monitor *m);
@@ -63,13 +65,15 @@ struct choice_kind {
 extern const struct choice_kind choice_kinds[]; /* the last one has no name */
 
 struct choices *choices_new(const struct choice_query *query);
-/* Does a short piece of the work, and returns whether there is more. The registry may change between two steps. */
+/* Does a short piece of the work, and returns whether there is more. The registry may change
+ * between two steps. */
 MUST_CHECK bool choices_step(struct choices *c);
 /* {"items", "more"}: the best `limit` choices, and whether there are others. A new reference. */
 json_t *choices_json(const struct choices *c);
 void choices_free(struct choices *c);
 
-/* Keeps CHOICE if it matches the search, is among the best, and is accepted. A repeated one is kept once. */
+/* Keeps CHOICE if it matches the search, is among the best, and is accepted. A repeated one is kept
+ * once. */
 void choices_offer(struct choices *c, const struct choice *choice);
 
 #endif

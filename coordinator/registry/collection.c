@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The objects of all kinds in memory. Lookups see the staged objects of a transaction while it is entered. */
+/* The objects of all kinds in memory. Lookups see the staged objects of a transaction while it is
+ * entered. */
 #include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/listings.h"

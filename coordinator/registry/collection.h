@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* How the registry holds objects: the committed ones, and those that a transaction has staged. Internal to the registry. */
+/* How the registry holds objects: the committed ones, and those that a transaction has staged.
+ * Internal to the registry. */
 #ifndef QUORATE_REGISTRY_COLLECTION_H
 #define QUORATE_REGISTRY_COLLECTION_H
 
@@ -51,11 +52,13 @@ void collection_clear(struct collection *c, const struct object_type *type);
 int64_t collection_count(const struct collection *c, const char *owner);
 void collection_count_add(struct collection *c, const char *owner, int n);
 
-/* Moves the object TAKE into the registry. One with the same id is replaced in place. Returns the registered object. */
+/* Moves the object TAKE into the registry. One with the same id is replaced in place. Returns the
+ * registered object. */
 void *objects_insert(struct registry *r, const struct object_type *type, void *take);
 /* The caller owns OBJECT afterwards. */
 void objects_unlink(struct registry *r, const struct object_type *type, void *object);
-/* Removes the objects for which HAS_ENDED holds at CUTOFF_WALL_MS from memory and from the store, unless a change of them is in flight. */
+/* Removes the objects for which HAS_ENDED holds at CUTOFF_WALL_MS from memory and from the store,
+ * unless a change of them is in flight. */
 void objects_expire(struct registry *r, const struct object_type *type, int64_t cutoff_wall_ms,
 	bool (*has_ended)(struct registry *r, const void *object, int64_t wall_ms));
 /* Adds OBJECT to B as it is now. */
@@ -66,11 +69,13 @@ void object_store(const struct object_type *type, const void *object, struct sto
 /* The version of an object that a change in flight is about to commit; NULL: none is. */
 const struct staged *staged_in_flight(
 	const struct registry *r, const struct object_type *type, const struct id *id);
-/* Stages TAKE, from object_read(), without the rules of its type. Neither the registry nor T may have its key. */
+/* Stages TAKE, from object_read(), without the rules of its type. Neither the registry nor T may
+ * have its key. */
 void transaction_restore(struct transaction *t, const struct object_type *type, void *take);
 /* Adds the audit entries for the organizations that T removes to B, which has all other entries. */
 void transaction_audit_last(const struct transaction *t, struct store_batch *b);
-/* After the commit: applies in memory what monitors may refer to; then, after the monitors, the rest, which frees T. */
+/* After the commit: applies in memory what monitors may refer to; then, after the monitors, the
+ * rest, which frees T. */
 void transaction_apply_early(struct transaction *t);
 void transaction_apply(struct transaction *t);
 
@@ -82,7 +87,8 @@ const struct monitor *staged_monitor(struct registry *r, const char *scope, cons
 bool staged_supersedes(const struct registry *r, const struct monitor *m);
 /* Whether the monitor ID exists after the transaction that is entered, if any. */
 bool staged_has_monitor(struct registry *r, const char *id);
-/* Calls FN for each monitor that the transaction has, and (IN_FLIGHT) for those of plans that are being committed. */
+/* Calls FN for each monitor that the transaction has, and (IN_FLIGHT) for those of plans that are
+ * being committed. */
 void staged_each_monitor(struct registry *r,
 	void (*fn)(const struct monitor *m, bool in_flight, const char *name, struct problems *p),
 	const char *name, struct problems *p);

@@ -53,7 +53,8 @@ static bool is_person_reached(const struct receiver_person *person, const json_t
 	return reached;
 }
 
-/* {NAME: whether an alert can reach it} for the people, channels and rotas of RC; a new reference. */
+/* {NAME: whether an alert can reach it} for the people, channels and rotas of RC; a new
+ * reference. */
 static json_t *reach_of(const struct receivers *rc)
 {
 	const struct receiver_person *people = rc->people.item;

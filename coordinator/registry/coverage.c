@@ -237,7 +237,8 @@ char *coverage_audience(struct registry *r, const struct coverage *c, struct pro
 	return audience;
 }
 
-/* Objects keep the ids of removed monitors, so exports have them. To a key with a SCOPE, those of other organizations look the same. */
+/* Objects keep the ids of removed monitors, so exports have them. To a key with a SCOPE, those of
+ * other organizations look the same. */
 static bool is_former_monitor(struct registry *r, const char *scope, const char *text)
 {
 	struct id id;

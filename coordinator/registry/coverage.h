@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The selector of monitors that maintenances, mutes, exclusions, objectives and the components of status pages share. */
+/* The selector of monitors that maintenances, mutes, exclusions, objectives and the components of
+ * status pages share. */
 #ifndef QUORATE_REGISTRY_COVERAGE_H
 #define QUORATE_REGISTRY_COVERAGE_H
 
@@ -15,8 +16,8 @@ enum coverage_match { COVERAGE_MATCH_ANY, COVERAGE_MATCH_ALL };
 extern const char *const coverage_match_names[];
 
 struct coverage {
-	/* All monitors of this organization, or those of them that are named below. NULL: of all organizations, those that are
-	 * named below. */
+	/* All monitors of this organization, or those of them that are named below. NULL: of all
+	 * organizations, those that are named below. */
 	char *organization;
 	struct strings monitors; /* ids as text, however people named them */
 	struct strings services;
@@ -44,13 +45,15 @@ struct coverage {
 
 /* Whether M is one of them. Of M, only id, organization, service and labels are needed. */
 bool coverage_has(const struct coverage *c, const struct monitor *m);
-/* Calls VISIT (may be NULL) once with each registered monitor that C has, and returns their number. */
+/* Calls VISIT (may be NULL) once with each registered monitor that C has, and returns their
+ * number. */
 size_t coverage_each(struct registry *r, const struct coverage *c,
 	void (*visit)(void *arg, const struct registered *entry), void *arg);
 /* The same for the monitors as they would be after the transaction that is entered, if any. */
 size_t coverage_each_staged(struct registry *r, const struct coverage *c,
 	void (*visit)(void *arg, const struct monitor *m), void *arg);
-/* Whether C has several criteria, of which one is enough. People tend to expect that all are required. */
+/* Whether C has several criteria, of which one is enough. People tend to expect that all are
+ * required. */
 bool coverage_is_union(const struct coverage *c);
 /* The names of the organizations that have such monitors, sorted. A new reference. */
 json_t *coverage_organizations(struct registry *r, const struct coverage *c);
@@ -58,10 +61,11 @@ json_t *coverage_organizations(struct registry *r, const struct coverage *c);
  * naming it, which the caller frees. NULL: there is none, or there are several, which adds a
  * problem to P. */
 char *coverage_audience(struct registry *r, const struct coverage *c, struct problems *p);
-/* Validates and resolves C for an author with SCOPE (see registry_sees()). Monitors are stored by their ids, since they may be
- * renamed. */
+/* Validates and resolves C for an author with SCOPE (see registry_sees()). Monitors are stored by
+ * their ids, since they may be renamed. */
 void coverage_check(struct registry *r, struct coverage *c, const char *scope, struct problems *p);
-/* The same for a selector of the object in DRAFT. It may keep the removed monitors of the version that it replaces. */
+/* The same for a selector of the object in DRAFT. It may keep the removed monitors of the version
+ * that it replaces. */
 struct draft;
 struct object_type;
 void coverage_check_draft(const struct draft *draft, const struct object_type *type,
@@ -69,13 +73,15 @@ void coverage_check_draft(const struct draft *draft, const struct object_type *t
 
 /* ---- coverage_report.c: describing a selector */
 
-/* Sets "covers" in OUT, "covered" with the first monitors as ORGANIZATION/NAME, and "organizations" if C names none. */
+/* Sets "covers" in OUT, "covered" with the first monitors as ORGANIZATION/NAME, and "organizations"
+ * if C names none. */
 void coverage_report(struct registry *r, const struct coverage *c, json_t *out);
 /* Sets "warnings" in OUT if coverage_is_union(). */
 void coverage_warn(const struct coverage *c, json_t *out);
 /* A title for an object without one: "shop, service db, label env=test". The caller frees it. */
 char *coverage_title(struct registry *r, const struct coverage *c);
-/* The monitor that TEXT names in an object of ORGANIZATION (may be NULL) that a key with SCOPE writes; NULL: there is none. */
+/* The monitor that TEXT names in an object of ORGANIZATION (may be NULL) that a key with SCOPE
+ * writes; NULL: there is none. */
 const struct monitor *coverage_find_monitor(
 	struct registry *r, const char *scope, const char *organization, const char *text);
 

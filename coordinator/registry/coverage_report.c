@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Describes a selector and its monitors, in the same way for the response to a single change and for the diff of an apply. */
+/* Describes a selector and its monitors, in the same way for the response to a single change and
+ * for the diff of an apply. */
 #include "coordinator/registry/coverage.h"
 
 #include "coordinator/registry/internal.h"
@@ -11,9 +12,9 @@
 #include <string.h>
 
 #define TITLE_PARTS_MAX 3
-#define CACHED_MIN_MONITORS                                                                        \
-	50 /* the report of a selector with at least so many monitors is cached */
-#define REPORTS_MAX 2000
+/* The report of a selector with at least so many monitors is cached. */
+#define CACHED_MIN_MONITORS 50
+#define REPORTS_MAX         2000
 
 /* The first monitors by organization and name. The last slot takes the one that drops out. */
 struct first {
@@ -67,7 +68,8 @@ static char *selector_text(const struct coverage *c)
 	return json_text(parts, 0);
 }
 
-/* Many windows select the same monitors, so a list of them would otherwise take windows times monitors. Each change of a monitor clears the reports. */
+/* Many windows select the same monitors, so a list of them would otherwise take windows times
+ * monitors. Each change of a monitor clears the reports. */
 void coverage_report(struct registry *r, const struct coverage *c, json_t *out)
 {
 	if (r->entered) {
@@ -99,7 +101,8 @@ void coverage_warn(const struct coverage *c, json_t *out)
 			"a monitor is selected if it matches any one of monitors, services and labels; 'match: all' (--match all) requires all of them")));
 }
 
-/* The name of the monitor with the id TEXT; TEXT itself if it was removed, or belongs to another organization now. */
+/* The name of the monitor with the id TEXT; TEXT itself if it was removed, or belongs to another
+ * organization now. */
 static const char *name_of(struct registry *r, const struct coverage *c, char *text)
 {
 	const struct coverage one = {.organization = c->organization, .monitors = {&text, 1}};

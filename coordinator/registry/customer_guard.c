@@ -97,7 +97,8 @@ static void add_sender(struct guard *g, const json_t *sender)
 	channel_each_secret(sender, add_secret, g->secrets);
 }
 
-/* A channel that takes a sender's keys can replace its address, so it counts as a user of the sender's secrets. */
+/* A channel that takes a sender's keys can replace its address, so it counts as a user of the
+ * sender's secrets. */
 static void visit_channel(struct guard *g, const json_t *channel)
 {
 	json_t *complete = receivers_complete_channel(g->rc, channel);
@@ -204,7 +205,8 @@ static const json_t *guarded_item(const struct guard *g, const char *list, const
 	return item_with(json_object_get(g->document, list), "name", name);
 }
 
-/* Reports the first item of LIST that is guarded in ONE, and differs in OTHER. With IN_REQUEST, ONE is the document that was sent. */
+/* Reports the first item of LIST that is guarded in ONE, and differs in OTHER. With IN_REQUEST, ONE
+ * is the document that was sent. */
 static bool reject_difference(const struct guard *one, const struct guard *other,
 	const struct receivers_list *list, bool in_request, struct problems *p)
 {
@@ -228,7 +230,8 @@ static bool reject_difference(const struct guard *one, const struct guard *other
 void guard_check_receivers(const char *scope, const struct receivers *old,
 	const struct receivers *now, const json_t *held, struct problems *p)
 {
-	/* Only the first difference is reported, because a changed item also changes whether those that it leads to are guarded. */
+	/* Only the first difference is reported, because a changed item also changes whether those
+	 * that it leads to are guarded. */
 	static const struct receivers_list lists[] = {{"routes", "route"}, {"rotas", "rota"},
 		{"groups", "group"}, {"people", "person"}, {"channels", "channel"},
 		{"senders", "sender"}};

@@ -29,7 +29,8 @@ struct emptied {
 	const struct plan *plan;
 	const char *scope, *removal_path;
 	size_t n_indexed;
-	/* Lists of positions in the plan, by key_of(): for the stored monitors, and the planned ones. */
+	/* Lists of positions in the plan, by key_of(): for the stored monitors, and the planned
+	 * ones. */
 	json_t *before, *after;
 	json_t *changed; /* the ids of the stored monitors in `before`, as a set */
 	struct examined *object;
@@ -52,7 +53,8 @@ static bool selects(const struct selector *s, const struct monitor *m)
 
 /* ---- the index */
 
-/* KIND is 'i' for an id, 's' for a service, 'l' for the value of a label, or 'o' for all monitors. */
+/* KIND is 'i' for an id, 's' for a service, 'l' for the value of a label, or 'o' for all
+ * monitors. */
 static char *key_of(const char *owner, char kind, const char *text)
 {
 	char *form = name_form(text),
@@ -157,7 +159,8 @@ static bool has_criteria(const struct coverage *c)
 	return c->monitors.n + c->services.n + c->labels.n > 0;
 }
 
-/* Whether the selector has a monitor of the index. A monitor needs all labels, so the rarest is enough. */
+/* Whether the selector has a monitor of the index. A monitor needs all labels, so the rarest is
+ * enough. */
 static bool search_index(struct search *s)
 {
 	const struct coverage *c = &s->selector->about;

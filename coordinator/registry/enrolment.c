@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A key has max_probes numbered slots, and the id of an enrolled probe is made from its key and slot. The store keeps a row for each
- * id that ever had results, so new ids for short-lived probes would let it grow without a limit.
+ * A key has max_probes numbered slots, and the id of an enrolled probe is made from its key and
+ * slot. The store keeps a row for each id that ever had results, so new ids for short-lived probes
+ * would let it grow without a limit.
  */
 #include "coordinator/registry/enrolment.h"
 
@@ -127,7 +128,8 @@ static void cascade(struct registry *r, const void *old, const void *now, struct
 			store_remove(b, STORE_PROBE, &probe->id);
 }
 
-/* A probe may have been stored again while the revocation was committed, so the probes are removed from the store once more. */
+/* A probe may have been stored again while the revocation was committed, so the probes are removed
+ * from the store once more. */
 static void applied(struct registry *r, void *key, bool removed)
 {
 	struct probe *probe, *next;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Enrolment keys: secrets with which probes register themselves in one region. Only the hash of a secret is stored. The probes of
- * a key are removed with it. Their failure domain is decided in failure_domains.c.
+ * Enrolment keys: secrets with which probes register themselves in one region. Only the hash of a
+ * secret is stored. The probes of a key are removed with it. Their failure domain is decided in
+ * failure_domains.c.
  */
 #ifndef QUORATE_REGISTRY_ENROLMENT_H
 #define QUORATE_REGISTRY_ENROLMENT_H

@@ -41,9 +41,8 @@ static void check(const struct draft *d, struct problems *p)
 	else if (e->to_wall_ms <= e->from_wall_ms)
 		problems_add(p, "to", "must be later than 'from'");
 	e->for_ms = UNSET;
-	if (old &&
-		old->to_wall_ms !=
-			e->to_wall_ms) /* its other relevant fields are its identity, and cannot change */
+	/* Its other relevant fields are its identity, and cannot change. */
+	if (old && old->to_wall_ms != e->to_wall_ms)
 		seals_protect(d->registry, old, "to", p);
 	else if (old && old->about.match != e->about.match)
 		seals_protect(d->registry, old, "match", p);

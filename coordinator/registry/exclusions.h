@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Exclusions: times that a report leaves out afterwards, each with a reason, such as an outage that the customer has caused. The
- * ledger stays as it is, and an exclusion can be removed again.
+ * Exclusions: times that a report leaves out afterwards, each with a reason, such as an outage that
+ * the customer has caused. The ledger stays as it is, and an exclusion can be removed again.
  */
 #ifndef QUORATE_REGISTRY_EXCLUSIONS_H
 #define QUORATE_REGISTRY_EXCLUSIONS_H

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Writes objects as files have them, in an order that depends on their content only, so that two exports can be compared. */
+/* Writes objects as files have them, in an order that depends on their content only, so that two
+ * exports can be compared. */
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
@@ -14,7 +15,8 @@
 
 /* ---- one object */
 
-/* The text that means ENTRY within ORGANIZATION (NULL: within all); NULL if only its id does. A new reference. */
+/* The text that means ENTRY within ORGANIZATION (NULL: within all); NULL if only its id does. A new
+ * reference. */
 static json_t *monitor_reference(
 	struct registry *r, const struct registered *entry, const char *organization)
 {
@@ -32,7 +34,8 @@ static json_t *monitor_reference(
 	return NULL;
 }
 
-/* The id of a removed monitor stays: without it, the list might become empty, and so mean the whole organization. */
+/* The id of a removed monitor stays: without it, the list might become empty, and so mean the whole
+ * organization. */
 static void name_monitors(struct registry *r, json_t *ids, const char *organization)
 {
 	json_t *text;
@@ -72,7 +75,8 @@ static void to_written(
 	}
 }
 
-/* Adds the member who keeps the running turn of ROTA, so that the same person is on call after a move. */
+/* Adds the member who keeps the running turn of ROTA, so that the same person is on call after a
+ * move. */
 static void add_kept_turn(json_t *out, const struct rota *rota, const struct receivers *rc)
 {
 	char at[TIME_TEXT_SIZE];
@@ -127,7 +131,8 @@ struct sortable {
 	size_t position;
 };
 
-/* Objects that are equal in these members stay in the order of their creation, in which an apply matches them. */
+/* Objects that are equal in these members stay in the order of their creation, in which an apply
+ * matches them. */
 static int compare(const void *a, const void *b)
 {
 	static const char *const members[] = {"organization", "name", "from"};
@@ -162,7 +167,8 @@ static bool add_owner(void *arg, const char *name)
 	return false;
 }
 
-/* Once an organization is registered, unknown names are rejected. So a file with one has to declare the other OWNERS. */
+/* Once an organization is registered, unknown names are rejected. So a file with one has to declare
+ * the other OWNERS. */
 static void declare_owners(struct registry *r, json_t *lists, json_t *owners, const char *scope)
 {
 	const char *name;

@@ -115,8 +115,9 @@ const char *registry_provider_of(struct registry *r, const struct probe *probe)
 }
 
 /*
- * The failure domain of PROBE at LEVEL, as a name. Anybody with an enrolment key can add probes. So at every level the enrolled
- * probes of a region are one domain, which they share with a registered probe if the region has one.
+ * The failure domain of PROBE at LEVEL, as a name. Anybody with an enrolment key can add probes. So
+ * at every level the enrolled probes of a region are one domain, which they share with a registered
+ * probe if the region has one.
  */
 static const char *domain_name(
 	struct registry *r, const struct probe *probe, enum failure_domain level)
@@ -134,7 +135,8 @@ static const char *domain_name(
 	return provider ? provider : probe->region;
 }
 
-/* Distinct domains among the registered probes that may check M, or among those of them that have JOINED; at most SEATS_MAX. */
+/* Distinct domains among the registered probes that may check M, or among those of them that have
+ * JOINED; at most SEATS_MAX. */
 static int count_domains(
 	struct registry *r, const struct monitor *m, enum failure_domain level, bool joined)
 {
@@ -179,7 +181,8 @@ static bool is_default(const struct quorum_policy *policy)
 	       policy->down.kind == SHARE_MAJORITY && policy->up.kind == SHARE_AUTO;
 }
 
-/* Only probes that have joined count, because two regions that are still being installed would take the quorum from one that works. */
+/* Only probes that have joined count, because two regions that are still being installed would take
+ * the quorum from one that works. */
 enum failure_domain registry_seat_domain(struct registry *r, const struct monitor *m)
 {
 	enum failure_domain saved =

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A policy is accepted for the registered probes (registry_count_seats()), but only probes that have connected once hold seats. */
+/* A policy is accepted for the registered probes (registry_count_seats()), but only probes that
+ * have connected once hold seats. */
 #ifndef QUORATE_REGISTRY_FAILURE_DOMAINS_H
 #define QUORATE_REGISTRY_FAILURE_DOMAINS_H
 

@@ -57,7 +57,8 @@ void former_store(struct store_batch *b, const struct registered *entry)
 		store_remove(b, STORE_TENURE, &tenure[i].id);
 	store_put_new(b, STORE_FORMER, &m->id, m->name,
 		schema_encode(&former_monitor_schema, SCHEMA_WIRE, &former));
-	/* The ledger notes this up to a second later. A crash in between would cut the last span back to the previous beat. */
+	/* The ledger notes this up to a second later. A crash in between would cut the last span
+	 * back to the previous beat. */
 	store_begin_span(b, &(struct store_span){.monitor = m->id,
 				    .from_wall_s = former.removed_wall_ms / 1000});
 }

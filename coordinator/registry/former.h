@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * What monitors were in the past, for reports, error budgets and status pages. A tenure is a period in which a monitor had one name,
- * one service and one set of labels. A monitor belongs to one organization for life: moving it removes it, and creates another one.
+ * What monitors were in the past, for reports, error budgets and status pages. A tenure is a period
+ * in which a monitor had one name, one service and one set of labels. A monitor belongs to one
+ * organization for life: moving it removes it, and creates another one.
  *
- * The ended tenures of a registered monitor are in memory, and each is a document of STORE_TENURE. The removal of the monitor moves
- * them into its document of STORE_FORMER, which is read on demand. The first tenure has no beginning, so a monitor that an older
- * version has stored needs no conversion.
+ * The ended tenures of a registered monitor are in memory, and each is a document of STORE_TENURE.
+ * The removal of the monitor moves them into its document of STORE_FORMER, which is read on demand.
+ * The first tenure has no beginning, so a monitor that an older version has stored needs no
+ * conversion.
  */
 #ifndef QUORATE_REGISTRY_FORMER_H
 #define QUORATE_REGISTRY_FORMER_H
@@ -36,7 +38,8 @@ struct former_monitor {
 /* The documents of STORE_FORMER and STORE_TENURE. */
 extern const struct schema former_monitor_schema, tenure_schema;
 
-/* Decodes DOCUMENT, and gives OUT the name that its organization has now (past.h). The caller clears OUT, also after -1. */
+/* Decodes DOCUMENT, and gives OUT the name that its organization has now (past.h). The caller
+ * clears OUT, also after -1. */
 MUST_CHECK int former_decode(
 	struct registry *r, const json_t *document, struct former_monitor *out);
 /* The same for a registered monitor. All members are borrowed until the loop turns. */
@@ -47,12 +50,14 @@ void former_store(struct store_batch *b, const struct registered *entry);
 
 /* ---- reading tenures */
 
-/* Visits the tenures that overlap a period, oldest first. The caller sets the first group of members, and zeroes the others. */
+/* Visits the tenures that overlap a period, oldest first. The caller sets the first group of
+ * members, and zeroes the others. */
 struct tenure_walk {
 	const struct former_monitor *of;
 	struct id id;
 	int64_t from_s, to_s;
-	bool ongoing; /* the period is not over, so the present tenure counts even without a whole second */
+	/* The period is not over, so the present tenure counts even without a whole second. */
+	bool ongoing;
 
 	struct monitor as;      /* only id, organization, name, service and labels; borrowed */
 	int64_t begin_s, end_s; /* of the tenure, within the period */
@@ -72,7 +77,8 @@ struct registered *tenures_find_moved(struct registry *r, const char *text);
 /* If NOW ends the present tenure of ENTRY, adds that to B and returns it; else NULL. */
 struct tenure *tenure_end(
 	struct store_batch *b, const struct registered *entry, const struct monitor *now);
-/* NOW continues FROM in another organization. Adds to B and returns an empty first tenure with the ids that it had, the latest first. */
+/* NOW continues FROM in another organization. Adds to B and returns an empty first tenure with the
+ * ids that it had, the latest first. */
 struct tenure *tenure_of_move(
 	struct store_batch *b, const struct registered *from, const struct monitor *now);
 /* Adds the tenure TAKE to its monitor after the commit, and takes ownership of it. */

@@ -70,13 +70,15 @@ const struct api_key *registry_key(struct registry *r, const char *secret)
 	return key;
 }
 
-/* Providers keep the letter case in which an address was entered. Other names, and letters outside ASCII, must match exactly. */
+/* Providers keep the letter case in which an address was entered. Other names, and letters outside
+ * ASCII, must match exactly. */
 static bool is_same_user(const char *a, const char *b)
 {
 	return a && b && (strchr(a, '@') ? strcasecmp(a, b) : strcmp(a, b)) == 0;
 }
 
-/* Older versions stored a key for each spelling. A key that an operator created goes first, and then the exact spelling. */
+/* Older versions stored a key for each spelling. A key that an operator created goes first, and
+ * then the exact spelling. */
 static int precedence(const struct api_key *key, const char *user)
 {
 	return (key->group ? 0 : 2) + text_same(key->user, user);
@@ -130,7 +132,8 @@ void registry_key_used(struct registry *r, const struct api_key *key, int64_t wa
 
 	if (key->used_wall_ms != UNSET && wall_ms - key->used_wall_ms < KEY_USE_MS)
 		return;
-	/* This version would be stored after a removal or a renewal that is in flight, and undo it. */
+	/* This version would be stored after a removal or a renewal that is in flight, and undo
+	 * it. */
 	if (registry_is_leaving(r, STORE_KEY, &key->id) || change_reserves(r, STORE_KEY, key->hash))
 		return;
 	used = objects_get(r, &key_type, &key->id);
@@ -211,8 +214,8 @@ static void check(const struct draft *d, struct problems *p)
 	const struct api_key *key = d->object;
 	char why[NAME_WHY_SIZE];
 
-	if (key->name && name_has_invisible(key->name,
-				 why)) /* the name identifies who acknowledged an alert */
+	/* The name identifies who acknowledged an alert. */
+	if (key->name && name_has_invisible(key->name, why))
 		problems_add(p, "name", "'%s': %s", key->name, why);
 	if ((key->organization || key->organizations.n > 0) && key->role == ROLE_OPERATOR)
 		problems_add(p, "role",
@@ -232,7 +235,8 @@ static void check(const struct draft *d, struct problems *p)
 		check_user(d->registry, key->user, p);
 }
 
-/* The log-outs of a key are needed for as long as the key is valid, and so until its removal is committed. */
+/* The log-outs of a key are needed for as long as the key is valid, and so until its removal is
+ * committed. */
 static void applied(struct registry *r, void *key, bool removed)
 {
 	char owner[ID_TEXT_SIZE];

@@ -99,8 +99,8 @@ void last_settings_each_objective(struct registry *r, const char *organization,
 
 		if (!o)
 			continue;
-		mem_set(&o->about.organization,
-			organization); /* its history may have been renamed */
+		/* Its history may have been renamed. */
+		mem_set(&o->about.organization, organization);
 		fn(arg, o);
 		object_free(&objective_type, o);
 	}

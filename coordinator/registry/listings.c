@@ -118,12 +118,14 @@ struct walk {
 	size_t n;
 };
 
-/* Whether the monitor ID is gone, or will be after the transaction that is entered. *NAME gets its last name, or NULL. */
+/* Whether the monitor ID is gone, or will be after the transaction that is entered. *NAME gets its
+ * last name, or NULL. */
 static bool is_former(const struct walk *w, const char *id, const char **name)
 {
 	const struct registered *entry = find_registered(w->registry, id);
 
-	/* Version 0.1 kept the id of a moved monitor, whose name now belongs to another organization and stays hidden. */
+	/* Version 0.1 kept the id of a moved monitor, whose name now belongs to another
+	 * organization and stays hidden. */
 	if (entry && !registry_sees(w->owner, entry->m.organization)) {
 		*name = NULL;
 		return true;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Status pages and objectives show the past of the monitors that they list. When such a monitor is removed or moved, its id stays in
- * their selectors: without it, the past would change, and an empty selector would select more monitors.
+ * Status pages and objectives show the past of the monitors that they list. When such a monitor is
+ * removed or moved, its id stays in their selectors: without it, the past would change, and an
+ * empty selector would select more monitors.
  */
 #ifndef QUORATE_REGISTRY_LISTINGS_H
 #define QUORATE_REGISTRY_LISTINGS_H
@@ -17,8 +18,9 @@ void listings_warn_of_former(
 size_t listings_count_former(
 	struct registry *r, const struct object_type *type, const void *object);
 /*
- * The id in a selector of OBJECT that TEXT means, if that monitor is gone or is being pruned; else NULL. TEXT is the id, or for status
- * pages and objectives also the last name, so that their files stay valid. Borrowed from OBJECT.
+ * The id in a selector of OBJECT that TEXT means, if that monitor is gone or is being pruned; else
+ * NULL. TEXT is the id, or for status pages and objectives also the last name, so that their files
+ * stay valid. Borrowed from OBJECT.
  */
 const char *listings_find_former(
 	struct registry *r, const struct object_type *type, const void *object, const char *text);

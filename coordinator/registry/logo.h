@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A logo is a data URL (RFC 2397) with a raster image. SVG is not accepted, because it can contain scripts. */
+/* A logo is a data URL (RFC 2397) with a raster image. SVG is not accepted, because it can contain
+ * scripts. */
 #ifndef QUORATE_REGISTRY_LOGO_H
 #define QUORATE_REGISTRY_LOGO_H
 

@@ -9,7 +9,8 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
-#define KEEP_MS    (INT64_C(7) * 86400000) /* how long an ended maintenance is kept, for reference */
+/* how long an ended maintenance is kept, for reference */
+#define KEEP_MS    (INT64_C(7) * 86400000)
 #define REASON_MAX 500
 
 static int check_at(const void *value, const char **why)
@@ -220,9 +221,8 @@ static void check_recurring(struct maintenance *mt, struct problems *p)
 		problems_add(p, "to", "is in the past; accepted: a future time");
 	if (!mt->zone)
 		mt->zone = mem_strdup("UTC");
-	else if (
-		!recurrence_zone_known(
-			mt->zone)) /* not a rule of the field, because stored objects must still load */
+	/* Not a rule of the field, because stored objects must still load. */
+	else if (!recurrence_zone_known(mt->zone))
 		problems_add(p, "zone",
 			"'%s' is not a time zone of this system; accepted: an IANA name such as Asia/Tokyo or Europe/Berlin",
 			mt->zone);

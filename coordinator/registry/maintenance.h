@@ -41,7 +41,8 @@ extern const struct schema maintenance_schema;
 
 /* The maintenance that covers M now; of several, the one that ends last. NULL: none. */
 const struct maintenance *registry_maintenance_of(struct registry *r, const struct monitor *m);
-/* The last instant of the windows of M that contain WALL_MS; UNSET: none does. A recurring window that was ended by hand no longer counts. */
+/* The last instant of the windows of M that contain WALL_MS; UNSET: none does. A recurring window
+ * that was ended by hand no longer counts. */
 int64_t registry_maintenance_until(struct registry *r, const struct monitor *m, int64_t wall_ms);
 /* The end of M's last window that was over at WALL_MS; UNSET: there was none in the week before. */
 int64_t registry_maintenance_ended_at(struct registry *r, const struct monitor *m, int64_t wall_ms);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Finds monitors by name and external_id. Both belong to an organization: two customers may call a monitor "website". The
- * tables have them as "ORGANIZATION/NAME". An organization's name has no slash, so that this is what people can type, too.
+ * Finds monitors by name and external_id. Both belong to an organization: two customers may call a
+ * monitor "website". The tables have them as "ORGANIZATION/NAME". An organization's name has no
+ * slash, so that this is what people can type, too.
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/names.h"
@@ -55,7 +56,8 @@ bool owners_count(
 	return false;
 }
 
-/* An entry of one of the tables. It is not part of the monitor, because most monitors are only in one of them. */
+/* An entry of one of the tables. It is not part of the monitor, because most monitors are only in
+ * one of them. */
 struct monitor_key {
 	struct registered *entry;
 	UT_hash_handle hh;

@@ -74,7 +74,8 @@ const struct mute *registry_mute_of(struct registry *r, const struct monitor *m,
 	return last;
 }
 
-/* The mute itself cannot follow, because its owner could then silence a monitor of another organization. */
+/* The mute itself cannot follow, because its owner could then silence a monitor of another
+ * organization. */
 struct mute *mute_after_move(
 	struct registry *r, const struct monitor *from, const struct monitor *to)
 {

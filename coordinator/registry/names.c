@@ -34,7 +34,8 @@ static bool is_blank(gunichar c)
 	return g_unichar_type(c) == G_UNICODE_SPACE_SEPARATOR;
 }
 
-/* Trims TEXT, and replaces spaces that look like ' ' with it. This works in place, since none has fewer bytes. */
+/* Trims TEXT, and replaces spaces that look like ' ' with it. This works in place, since none has
+ * fewer bytes. */
 static void normalize_spaces(char *text)
 {
 	char *to = text, *end = text;
@@ -98,7 +99,8 @@ bool name_same(const char *a, const char *b)
 
 /* ---- invisible characters */
 
-/* Unicode's property Default_Ignorable_Code_Point, line separators and the empty Braille pattern. */
+/* Unicode's property Default_Ignorable_Code_Point, line separators and the empty Braille
+ * pattern. */
 static const struct {
 	gunichar first, last;
 	const char *name; /* NULL: few people know it */
@@ -129,8 +131,11 @@ static const struct {
 	{0xe0000, 0xe0fff, "tag"},
 };
 
-/* Whether C changes how BEFORE, the last visible character, looks: joiners in Arabic, Indian scripts
- * and emoji, variants of emoji, digits and Chinese characters, the letters of regional flags. */
+/*
+ * Whether C changes how BEFORE, the last visible character, looks: joiners in Arabic, Indian
+ * scripts and emoji, variants of emoji, digits and Chinese characters, the letters of regional
+ * flags.
+ */
 static bool is_needed(gunichar c, gunichar before)
 {
 	if (c == 0x200c || c == 0x200d)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Names as people type them. The same name can come as different bytes: a Mac writes ガ as two
- * characters, a web page has no-break spaces, a spreadsheet leaves a blank behind. Such names are one
- * name. A name with a character that nobody can see is rejected.
+ * characters, a web page has no-break spaces, a spreadsheet leaves a blank behind. Such names are
+ * one name. A name with a character that nobody can see is rejected.
  */
 #ifndef QUORATE_REGISTRY_NAMES_H
 #define QUORATE_REGISTRY_NAMES_H
@@ -15,7 +15,8 @@
  * Owned by the caller; NULL: NAME, which is UTF-8, has that form. */
 char *name_form(const char *name);
 bool name_same(const char *a, const char *b);
-/* TEXT as a search compares it: without case, width and underscores. A new text; TEXT need not be valid UTF-8. */
+/* TEXT as a search compares it: without case, width and underscores. A new text; TEXT need not be
+ * valid UTF-8. */
 char *name_fold(const char *text);
 
 #define NAME_WHY_SIZE 128

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * One description for each kind of object. Loading, finding, listing, committing, removal, the audit log, quotas and
- * `quorate person forget` follow from it. Objects are changed through transaction.h.
+ * One description for each kind of object. Loading, finding, listing, committing, removal, the
+ * audit log, quotas and `quorate person forget` follow from it. Objects are changed through
+ * transaction.h.
  *
- * An object is a struct that begins with its `struct id`. Pointers to objects are borrowed until the loop turns.
+ * An object is a struct that begins with its `struct id`. Pointers to objects are borrowed until
+ * the loop turns.
  */
 #ifndef QUORATE_REGISTRY_OBJECT_H
 #define QUORATE_REGISTRY_OBJECT_H
@@ -32,7 +34,8 @@ struct draft {
 	const void *old; /* the version that it replaces; NULL: there is none */
 };
 
-/* Rows that the tables of several kinds have. AT is the offset of the member, and WORDS its description. */
+/* Rows that the tables of several kinds have. AT is the offset of the member, and WORDS its
+ * description. */
 // clang-format off
 #define READONLY_FIELD(key, form, at, words) {.name = (key), .type = (form), .offset = (at), .flags = FIELD_READONLY, .doc = (words)}
 #define BY_FIELD(at, words)         READONLY_FIELD("by", FIELD_STRING, at, words)
@@ -41,7 +44,8 @@ struct draft {
 #define SOURCE_FIELD(at)            READONLY_FIELD("source", FIELD_STRING, at, "The source with which it was last applied.")
 // clang-format on
 
-/* Offsets are those of members of the object; 0: it has no such member. All functions are optional. */
+/* Offsets are those of members of the object; 0: it has no such member. All functions are
+ * optional. */
 struct object_type {
 	enum store_kind kind;
 	const char *noun, *plural; /* "status page", "status pages" */
@@ -70,7 +74,8 @@ struct object_type {
 	bool unscoped;               /* only a key for all organizations changes one */
 	/* Additional rules for a decoded object without a name in a file. */
 	void (*check_in_file)(const void *object, const char *path, struct problems *p);
-	/* Whether OBJECT, which may replace OLD, can have no effect any more. Files may keep it, and exports leave it out. */
+	/* Whether OBJECT, which may replace OLD, can have no effect any more. Files may keep it,
+	 * and exports leave it out. */
 	bool (*is_over)(const void *object, const void *old);
 
 	/* Decodes DRAFT->in, if the schema alone cannot; then `owner` and `name` must be set. */
@@ -79,11 +84,12 @@ struct object_type {
 	void (*check)(const struct draft *draft, struct problems *p);
 	/* Adds a problem for each reference that prevents the removal of OBJECT. */
 	void (*refuse_removal)(struct registry *r, const void *object, struct problems *p);
-	/* Adds to B the removal of everything that depends on OLD and does not apply to NOW (NULL: the
-	 * object is removed). */
+	/* Adds to B the removal of everything that depends on OLD and does not apply to NOW (NULL:
+	 * the object is removed). */
 	void (*cascade)(
 		struct registry *r, const void *old, const void *now, struct store_batch *b);
-	/* Logs a committed change and notifies the listeners. A removed object cannot be found any more. */
+	/* Logs a committed change and notifies the listeners. A removed object cannot be found any
+	 * more. */
 	void (*applied)(struct registry *r, void *object, bool removed);
 	/* Sets the members that are not stored; it may be called repeatedly. `clear` frees them. */
 	void (*derive)(void *object);
@@ -91,7 +97,8 @@ struct object_type {
 	/* Replaces the comparison of `owner` with a scope that is not NULL. */
 	bool (*owned_by)(const void *object, const char *scope);
 
-	/* Monitors and probes keep their own tables, and are changed through registry.h. `load` takes the content of a decoded one. */
+	/* Monitors and probes keep their own tables, and are changed through registry.h. `load`
+	 * takes the content of a decoded one. */
 	void *(*next)(struct registry *r, const void *after);
 	void (*load)(struct registry *r, void *take);
 };
@@ -111,7 +118,8 @@ const char *object_title(const struct object_type *type, const void *object); /*
 bool object_is_owned(const struct object_type *type, const void *object, const char *scope);
 bool object_is_visible(const struct object_type *type, const void *object, const char *scope);
 
-/* An object outside of the registry: zeroed, or decoded from a stored document (NULL after adding problems), or a copy. */
+/* An object outside of the registry: zeroed, or decoded from a stored document (NULL after adding
+ * problems), or a copy. */
 void *object_new(const struct object_type *type);
 void *object_read(const struct object_type *type, const json_t *document, struct problems *p);
 void *object_copy(const struct object_type *type, const void *object);
@@ -122,8 +130,8 @@ void object_free(const struct object_type *type, void *object);
 void *objects_get(const struct registry *r, const struct object_type *type, const struct id *id);
 /* KEY is the name, or ORGANIZATION/NAME for a type with `name_per_owner`. */
 void *objects_named(const struct registry *r, const struct object_type *type, const char *key);
-/* Finds an object visible in SCOPE by user input: a name, ORGANIZATION/NAME or an id. An ambiguous name
- * matches nothing. */
+/* Finds an object visible in SCOPE by user input: a name, ORGANIZATION/NAME or an id. An ambiguous
+ * name matches nothing. */
 void *objects_find(
 	struct registry *r, const struct object_type *type, const char *scope, const char *text);
 void *objects_next(struct registry *r, const struct object_type *type, const void *after);

@@ -45,7 +45,8 @@ int64_t objective_target(const struct objective *o)
 	return llround(o->target * 1000);
 }
 
-/* The stored objective that O replaces, or NULL. If O names no organization, that is the only one that lists its first monitor. */
+/* The stored objective that O replaces, or NULL. If O names no organization, that is the only one
+ * that lists its first monitor. */
 static const struct objective *find_replaced(const struct draft *d, const struct objective *o)
 {
 	const struct coverage *c = &o->about;
@@ -74,8 +75,8 @@ static void decode(const struct draft *d, struct problems *p)
 	struct objective *o = d->object;
 	struct coverage *c = &o->about;
 	const struct monitor *first = NULL;
-	struct draft with_old =
-		*d; /* the transaction finds the old version only after this function */
+	/* The transaction finds the old version only after this function. */
+	struct draft with_old = *d;
 
 	if (schema_decode(&objective_schema, SCHEMA_STRICT, d->in, o, p) == -1)
 		return;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Service level objectives, as people define them. coordinator/reports/ counts what is left of their error budgets. */
+/* Service level objectives, as people define them. coordinator/reports/ counts what is left of
+ * their error budgets. */
 #ifndef QUORATE_REGISTRY_OBJECTIVES_H
 #define QUORATE_REGISTRY_OBJECTIVES_H
 

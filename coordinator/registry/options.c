@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Keeps one copy of each distinct `request` and `expect`. They are three quarters of a monitor, and many monitors have the same. */
+/* Keeps one copy of each distinct `request` and `expect`. They are three quarters of a monitor, and
+ * many monitors have the same. */
 #include "coordinator/registry/internal.h"
 
 #include "proto/base/mem.h"
@@ -20,8 +21,8 @@ struct shared_options {
 	char value[]; /* a struct request or struct expect */
 };
 
-/* Values are equal if their wire forms are. TAG stands for what that form omits: the type, which selects the defaults, and
- * certificate_days_stated. */
+/* Values are equal if their wire forms are. TAG stands for what that form omits: the type, which
+ * selects the defaults, and certificate_days_stated. */
 static void *share(struct registry *r, const struct schema *schema, int tag, void *take)
 {
 	unsigned char digest[SHA256_DIGEST_LENGTH];

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* What prevents the removal of an organization. Each kind of object is one problem, so that many monitors hide no other kind. */
+/* What prevents the removal of an organization. Each kind of object is one problem, so that many
+ * monitors hide no other kind. */
 #include "coordinator/registry/internal.h"
 
 #include "coordinator/registry/customer_routes.h"
@@ -54,7 +55,8 @@ static void report_staged_monitor(const struct monitor *m, bool in_flight UNUSED
 	obstacles_report(&o, "monitor", "monitors", p);
 }
 
-/* Routes, rotas, groups and people are in the way only because they keep channels and senders from being removed. */
+/* Routes, rotas, groups and people are in the way only because they keep channels and senders from
+ * being removed. */
 static void report_receivers(const struct receivers *rc, struct problems *p)
 {
 	static const struct {

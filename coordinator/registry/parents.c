@@ -85,7 +85,8 @@ static bool was_seen(struct climb *c, const struct monitor *m)
 	return c->too_many;
 }
 
-/* The depth is bounded, because no monitor is visited twice. WAY: the description of the path so far. */
+/* The depth is bounded, because no monitor is visited twice. WAY: the description of the path so
+ * far. */
 static void climb(struct climb *c, const struct monitor *m, const char *way)
 {
 	for (size_t i = 0; i < m->parents.n && !c->cycle[0]; i++) {

@@ -90,7 +90,8 @@ static void forget_name(struct registry *r, struct used_name *used)
 	free(used);
 }
 
-/* Exclusions and seals do not count: they are part of the history. Nor do receivers without channels. */
+/* Exclusions and seals do not count: they are part of the history. Nor do receivers without
+ * channels. */
 static bool owns_something(struct registry *r, const char *name)
 {
 	if (references_first(r, REFERENT_ORGANIZATION, name) ||
@@ -180,7 +181,8 @@ static void rename_exclusions(struct registry *r, const struct former_organizati
 	}
 }
 
-/* The organization is a part of a seal's key. Older versions had no seals, so all of them belong to FORMER. */
+/* The organization is a part of a seal's key. Older versions had no seals, so all of them belong to
+ * FORMER. */
 static void rename_seals(
 	struct registry *r, const struct former_organization *former, struct store_batch *b)
 {
@@ -199,8 +201,9 @@ static void rename_seals(
 }
 
 /*
- * Gives what was stored under NAME until UNTIL_WALL_MS to a new former organization. This takes effect in memory at once. The caller
- * submits B as STORE_EVENTUALLY, so every change of the namesake is committed after it.
+ * Gives what was stored under NAME until UNTIL_WALL_MS to a new former organization. This takes
+ * effect in memory at once. The caller submits B as STORE_EVENTUALLY, so every change of the
+ * namesake is committed after it.
  */
 static struct former_organization *retire(
 	struct registry *r, const char *name, int64_t until_wall_ms, struct store_batch *b)
@@ -250,7 +253,8 @@ static int64_t written_wall_ms(const struct object_type *type, const void *objec
 			     : id_wall_ms(object);
 }
 
-/* Removes what does not prevent the removal of NAME, if it is from before UNTIL_WALL_MS. An object that a later organization of that name uses cannot be removed, and stays. */
+/* Removes what does not prevent the removal of NAME, if it is from before UNTIL_WALL_MS. An object
+ * that a later organization of that name uses cannot be removed, and stays. */
 static void remove_leftovers(struct registry *r, const char *name, int64_t until_wall_ms)
 {
 	const struct receivers *rc = registry_receivers(r, name);
@@ -340,7 +344,8 @@ static void unregistered_cb(void *arg, enum store_error error, const struct id *
 	removed_cb(arg, error);
 }
 
-/* An organization that is not registered has nothing to delete, but the next start learns of its end from the audit log. */
+/* An organization that is not registered has nothing to delete, but the next start learns of its
+ * end from the audit log. */
 static void remove_unregistered(struct removal *removal)
 {
 	struct registry *r = removal->registry;
@@ -453,7 +458,8 @@ static void opened_cb(void *arg, enum store_error error UNUSED)
 	loop_stop(o->registry->loop);
 }
 
-/* This version renames the history before a name is used again, so only an older one leaves a removal that other entries follow. */
+/* This version renames the history before a name is used again, so only an older one leaves a
+ * removal that other entries follow. */
 static void load_removal(struct registry *r, const json_t *row, struct store_batch *b)
 {
 	const char *name = value_text(row, "organization", NULL);

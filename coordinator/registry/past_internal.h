@@ -8,7 +8,8 @@
 
 #define PURGE_MONITORS_AT_ONCE 10
 
-/* One organization is purged at a time. The state is not stored: after a restart the purge begins again, and finds less. */
+/* One organization is purged at a time. The state is not stored: after a restart the purge begins
+ * again, and finds less. */
 struct purge {
 	struct former_organization *of; /* NULL: no purge is under way */
 	struct id after;                /* the removed monitor that was read last */

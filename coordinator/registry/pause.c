@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Pauses: a monitor is not checked while at least one of its pauses is in effect. They are stored beside the monitor's definition,
- * in one document: the newest pause, with the older ones in `others`. A single pause thus has the format of earlier versions.
+ * Pauses: a monitor is not checked while at least one of its pauses is in effect. They are stored
+ * beside the monitor's definition, in one document: the newest pause, with the older ones in
+ * `others`. A single pause thus has the format of earlier versions.
  */
 #include "coordinator/registry/internal.h"
 
@@ -184,7 +185,8 @@ struct pause_change {
 	bool ends_any;
 };
 
-/* The document is written as a whole, so a change has to start from the last one that is still being committed. */
+/* The document is written as a whole, so a change has to start from the last one that is still
+ * being committed. */
 static const struct list *latest(const struct registry *r, const struct registered *entry)
 {
 	const struct list *pauses = &entry->pauses;

@@ -37,7 +37,8 @@ const char *people_title(const struct receiver_person *person)
 	return person->title ? person->title : person->name;
 }
 
-/* An author lacks the organization of the channel: that of the alert, or the provider's. If both fit, no name is given. */
+/* An author lacks the organization of the channel: that of the alert, or the provider's. If both
+ * fit, no name is given. */
 static void name_author(struct registry *r, const char *scope, const char *organization,
 	const char *by, json_t *names)
 {

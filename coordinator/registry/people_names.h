@@ -10,7 +10,8 @@
 const struct receiver_person *people_find_by_channel(
 	struct registry *r, const char *scope, const char *organization, const char *channel);
 const char *people_title(const struct receiver_person *person);
-/* Takes ownership of ALERT (may be NULL), and returns it with "names" if people have acted on it through the links in their messages. */
+/* Takes ownership of ALERT (may be NULL), and returns it with "names" if people have acted on it
+ * through the links in their messages. */
 json_t *people_name_authors(struct registry *r, const char *scope, json_t *alert);
 
 #endif

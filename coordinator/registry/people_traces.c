@@ -50,7 +50,8 @@ struct trace {
 	const struct personal_path *field;
 	const char *text;
 	const char *item; /* the name of the person, channel or route that has it */
-	/* What surrounds the string in the stored text, and so distinguishes it from an equal word elsewhere. */
+	/* What surrounds the string in the stored text, and so distinguishes it from an equal word
+	 * elsewhere. */
 	const char *before, *after;
 };
 
@@ -134,7 +135,8 @@ static char *owner_of(const char *name)
 	return owner;
 }
 
-/* The entry of a test has a copy of the channel. That of a person ("yuki.sms") has the address under the same key as the person. */
+/* The entry of a test has a copy of the channel. That of a person ("yuki.sms") has the address
+ * under the same key as the person. */
 static void walk_tried(struct walk *w, const json_t *entry)
 {
 	const json_t *change = item_with(json_object_get(entry, "changes"), "path", ""),
@@ -217,7 +219,8 @@ void traces_mention(struct registry *r, const char *person, json_t *mentions)
 
 /* ---- the audit log */
 
-/* Finds the texts to erase. A route that names a channel called PERSON does not make this word personal. */
+/* Finds the texts to erase. A route that names a channel called PERSON does not make this word
+ * personal. */
 static void find_texts(struct walk *w, const struct trace *t)
 {
 	if (t->field->role && (strcmp(t->text, w->person) == 0 ||
@@ -226,7 +229,8 @@ static void find_texts(struct walk *w, const struct trace *t)
 		json_object_set_new(w->found, t->text, json_true());
 }
 
-/* Adds {FROM: TO} for the stored text around a trace. A reference may name one way of a person: "yuki.phone". */
+/* Adds {FROM: TO} for the stored text around a trace. A reference may name one way of a person:
+ * "yuki.phone". */
 static void add_replacement(struct walk *w, const struct trace *t)
 {
 	const struct way *way = t->field->role ? NULL : way_of(t->text, w->person);
@@ -281,8 +285,8 @@ static bool is_address(const char *text)
 	return strlen(text) >= strlen("a@b.c") && (text[0] == '+' || strchr(text, '@'));
 }
 
-/* Each replacement reads the whole audit log, so only those are made that occur, and those of addresses: ENTRIES lacks
- * the entries that have an address of the person without the name. */
+/* Each replacement reads the whole audit log, so only those are made that occur, and those of
+ * addresses: ENTRIES lacks the entries that have an address of the person without the name. */
 static void erase_in(struct walk *w, const json_t *entries, const char *what, struct store_batch *b)
 {
 	char *marker = json_quote("\"what\":", what, ""),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Where the receivers of organizations name a person: now, and in their entries in the audit log. */
+/* Where the receivers of organizations name a person: now, and in their entries in the audit
+ * log. */
 #ifndef QUORATE_REGISTRY_PEOPLE_TRACES_H
 #define QUORATE_REGISTRY_PEOPLE_TRACES_H
 
@@ -12,15 +13,17 @@ struct personal_path {
 };
 extern const struct personal_path receivers_personal[]; /* ends with path NULL */
 
-/* Appends {"what", "name"} to MENTIONS for each field that has PERSON, with all fields of a person whom it identifies. */
+/* Appends {"what", "name"} to MENTIONS for each field that has PERSON, with all fields of a person
+ * whom it identifies. */
 void traces_mention(struct registry *r, const char *person, json_t *mentions);
 
-/* Removes from ENTRIES, a list from the audit log, those about receivers or tested channels that have PERSON only as a word of
- * another meaning. */
+/* Removes from ENTRIES, a list from the audit log, those about receivers or tested channels that
+ * have PERSON only as a word of another meaning. */
 void traces_filter(json_t *entries, const char *person);
 /*
- * Replaces PERSON by SOMEBODY in the audit entries about receivers and tested channels. If it is the name of a person, the same happens
- * to all titles, addresses and numbers that this person has in ENTRIES.
+ * Replaces PERSON by SOMEBODY in the audit entries about receivers and tested channels. If it is
+ * the name of a person, the same happens to all titles, addresses and numbers that this person has
+ * in ENTRIES.
  */
 void traces_erase(
 	const json_t *entries, const char *person, const char *somebody, struct store_batch *b);

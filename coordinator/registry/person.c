@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Where the registry names a person: in the `personal` members of objects, and as the author of pauses. */
+/* Where the registry names a person: in the `personal` members of objects, and as the author of
+ * pauses. */
 #include "coordinator/registry/leftovers.h"
 #include "coordinator/registry/internal.h"
 
@@ -127,7 +128,8 @@ static void replace_between(const struct scrub *s, const char *before, const cha
 	free(to);
 }
 
-/* The text around a name distinguishes a member from an equal word elsewhere in an entry, such as a role or an organization. */
+/* The text around a name distinguishes a member from an equal word elsewhere in an entry, such as a
+ * role or an organization. */
 static void scrub_member(
 	const struct scrub *s, const struct object_type *type, const struct personal *member)
 {
@@ -152,7 +154,8 @@ static void scrub_member(
 	free(before);
 }
 
-/* Audit entries have copies of objects, also of removed ones. store_rename_person() covers their authors. */
+/* Audit entries have copies of objects, also of removed ones. store_rename_person() covers their
+ * authors. */
 static void forget_in_audit(const struct object_type *type, const char *person,
 	const char *somebody, struct store_batch *b)
 {

@@ -91,7 +91,8 @@ static void check_taken(struct mark *marks, const struct plan_item *item,
 		member[0] == 'n' ? item->m.name : item->m.external_id, entry->m.name, id);
 }
 
-/* What the plan changes in the registry's tables: the checks of each host, and what organizations use. */
+/* What the plan changes in the registry's tables: the checks of each host, and what organizations
+ * use. */
 static void count_monitor(struct planning *g, const struct monitor *m, int sign)
 {
 	check_rates_change(&g->loads, m, sign);
@@ -208,7 +209,8 @@ static bool same_policy(const struct monitor *a, const struct monitor *b)
 	       a->quorum.up.kind == b->quorum.up.kind && a->quorum.up.value == b->quorum.up.value;
 }
 
-/* Whether the monitor IN states its number of seats. One that was read with all its defaults, and is sent back, does not. */
+/* Whether the monitor IN states its number of seats. One that was read with all its defaults, and
+ * is sent back, does not. */
 static bool states_seats(const json_t *in)
 {
 	const json_t *quorum = json_object_get(in, "quorum");
@@ -262,8 +264,8 @@ static void normalize_name(
 	}
 	if (!**name)
 		problems_add(p, path, "is blank; accepted: visible text");
-	else if (strlen(*name) >
-		 NAME_MAX_BYTES) /* the normalized name may be longer than the input */
+	/* The normalized name may be longer than the input. */
+	else if (strlen(*name) > NAME_MAX_BYTES)
 		problems_add(p, path, "'%s' is %zu bytes long; accepted: at most %d", *name,
 			strlen(*name), NAME_MAX_BYTES);
 	else if (!registry_monitor_exactly(r, m->organization, *name) &&
@@ -299,12 +301,14 @@ static void plan_input(struct planning *g, const json_t *in, const char *base,
 	registry_check_secrets(r, &item->m, base, p);
 	old = match_existing(r, &item->m, g->id);
 	check_owner(g, old, base, p);
-	/* A schedule that is stored already gets a warning instead, so that the monitor can still be changed and applied. */
+	/* A schedule that is stored already gets a warning instead, so that the monitor can still
+	 * be changed and applied. */
 	if (!old || strcmp(old->m.target, item->m.target) != 0 ||
 		!text_same(old->m.expect->time_zone, item->m.expect->time_zone))
 		zones_check_monitor(&item->m, base, p);
 	mem_set(&item->m.source, g->source.name ? g->source.name : old ? old->m.source : NULL);
-	/* Results, alerts and the ledger are stored by the id, so with a new id the past stays with the former organization. */
+	/* Results, alerts and the ledger are stored by the id, so with a new id the past stays with
+	 * the former organization. */
 	if (old && strcmp(old->m.organization, item->m.organization) != 0) {
 		plan_removal(g, &old->m);
 		item->moved_from = old->m.id;
@@ -376,7 +380,8 @@ static bool prune_one(struct planning *g, struct problems *p)
 	return true;
 }
 
-/* Checks the references to one monitor that is pruned or moved. Returns false after the last one. */
+/* Checks the references to one monitor that is pruned or moved. Returns false after the last
+ * one. */
 static bool check_next_removal(struct planning *g, struct problems *p)
 {
 	enum referent_fate fate = g->id ? FATE_MOVED : FATE_REMOVED;

@@ -72,8 +72,8 @@ struct probe *registry_probe_by_id(struct registry *r, const struct id *id)
 
 void registry_store_probe(struct registry *r, const struct probe *probe)
 {
-	if (change_reserves(
-		    r, STORE_PROBE, probe->name)) /* the change in flight must be the last write */
+	/* The change in flight must be the last write. */
+	if (change_reserves(r, STORE_PROBE, probe->name))
 		return;
 	struct store_batch *b = store_batch_new(r->store);
 
@@ -93,7 +93,8 @@ static bool copy_place(struct probe *probe, const char *host, const char *source
 	return is_other_host || is_other_address;
 }
 
-/* Carries into TAKE what the probe has reported since that copy was made. Returns whether there was anything. */
+/* Carries into TAKE what the probe has reported since that copy was made. Returns whether there was
+ * anything. */
 static bool merge_reported_state(struct probe *take, struct probe *old)
 {
 	struct capabilities announced = take->announced;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Monitors that their source does not have any more. A plan removes them together with its other changes. */
+/* Monitors that their source does not have any more. A plan removes them together with its other
+ * changes. */
 #include "coordinator/registry/internal.h"
 
 #include "proto/base/grow.h"

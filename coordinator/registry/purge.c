@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Deletes the history of a former organization, in many small transactions of which only one waits at a time. Whatever leads to
- * other data is deleted after that data, and the former organization itself last: so a purge can be interrupted anywhere.
+ * Deletes the history of a former organization, in many small transactions of which only one waits
+ * at a time. Whatever leads to other data is deleted after that data, and the former organization
+ * itself last: so a purge can be interrupted anywhere.
  */
 #include "coordinator/registry/past_internal.h"
 

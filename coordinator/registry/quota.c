@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * What each organization uses, and how much it may. The quotas hold for every organization but `default`, the operator's own.
- * A change that uses less than before is accepted also above a quota, so that an organization can get below it again.
+ * What each organization uses, and how much it may. The quotas hold for every organization but
+ * `default`, the operator's own. A change that uses less than before is accepted also above a
+ * quota, so that an organization can get below it again.
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
@@ -63,7 +64,8 @@ struct quotas quotas_of(const struct registry *r, const char *organization)
 	return out;
 }
 
-/* Of an organization, or ("ORGANIZATION HOST") of what it has on one host, or ("ORGANIZATION *") of its browser monitors. In a plan's table the numbers may be negative. */
+/* Of an organization, or ("ORGANIZATION HOST") of what it has on one host, or ("ORGANIZATION *") of
+ * its browser monitors. In a plan's table the numbers may be negative. */
 struct use {
 	int64_t monitors, rate;
 	UT_hash_handle hh;
@@ -217,7 +219,8 @@ static void check_uses(struct registry *r, const struct use *uses, const struct 
 		check_browsers(uses, changes, m, quota.browser_checks, path, p);
 }
 
-/* Seats change with the probes, so the registry keeps an upper bound. The seats are counted only if that bound is too high. */
+/* Seats change with the probes, so the registry keeps an upper bound. The seats are counted only if
+ * that bound is too high. */
 void quota_check(struct registry *r, const struct use *changes, struct use **seated,
 	const struct monitor *m, const char *base, struct problems *p)
 {

@@ -10,10 +10,10 @@
 /* What each organization except `default` may use; UNSET: unlimited. */
 struct quotas {
 	int64_t monitors, checks, checks_of_host; /* checks: in a minute, by all probes together */
-	int64_t maintenances, mutes, secrets, keys, exclusions, objectives,
-		status_pages; /* see object_type.quota */
-	int64_t streams;      /* of events, open at the same time */
-	int64_t busy_ms;      /* of each minute, that its requests may keep the coordinator busy */
+	/* see object_type.quota */
+	int64_t maintenances, mutes, secrets, keys, exclusions, objectives, status_pages;
+	int64_t streams; /* of events, open at the same time */
+	int64_t busy_ms; /* of each minute, that its requests may keep the coordinator busy */
 	int64_t browser_checks; /* the part of `checks` that needs a browser */
 };
 extern const struct quotas quotas_none;

@@ -230,8 +230,9 @@ const struct schema receivers_schema = {.name = "receivers",
 	.size_bytes = offsetof(struct receivers, zone)};
 
 /*
- * In format 1, hours without a zone are in UTC, and take-overs have no id. Since they cannot be distinguished from exceptions of a
- * file, all become take-overs. Their ids are derived, because the document is not written again before its next change.
+ * In format 1, hours without a zone are in UTC, and take-overs have no id. Since they cannot be
+ * distinguished from exceptions of a file, all become take-overs. Their ids are derived, because
+ * the document is not written again before its next change.
  */
 static void migrate(void *object)
 {
@@ -327,8 +328,8 @@ struct secret_override {
 	const char *name, *value; /* NULL: no override */
 };
 
-/* VALUE, or the secret that it names; a new reference. A secret that is gone leaves null, which no field accepts for a
- * value that it needs. */
+/* VALUE, or the secret that it names; a new reference. A secret that is gone leaves null, which no
+ * field accepts for a value that it needs. */
 static json_t *filled(
 	struct registry *r, json_t *value, const struct secret_override *secret_override)
 {
@@ -400,7 +401,8 @@ void registry_refuse_channel_secret(struct registry *r, const char *name, struct
 
 /* ---- changing */
 
-/* IN, or a copy of it with the lists of OLD (may be NULL) that IN omits and older clients do not know; a new reference. */
+/* IN, or a copy of it with the lists of OLD (may be NULL) that IN omits and older clients do not
+ * know; a new reference. */
 static json_t *with_kept_lists(const json_t *in, const struct receivers *old)
 {
 	static const char *const kept[] = {"rotas", "people", "senders"};

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * To whom alerts of an organization go: its own channels, groups of them, rotas of people on call, and routes that lead alerts there. They refer to
- * each other, so each organization has one document with all of them, which is checked and stored as a whole. (Channels in
- * coordinator.yml belong to the operator and are no part of it.)
+ * To whom alerts of an organization go: its own channels, groups of them, rotas of people on call,
+ * and routes that lead alerts there. They refer to each other, so each organization has one
+ * document with all of them, which is checked and stored as a whole. (Channels in coordinator.yml
+ * belong to the operator and are no part of it.)
  *
- * A credential, such as a URL with a token, is in a secret, so the document can be shown and kept in git. For its people and senders,
- * see receivers_people.h.
+ * A credential, such as a URL with a token, is in a secret, so the document can be shown and kept
+ * in git. For its people and senders, see receivers_people.h.
  */
 #ifndef QUORATE_RECEIVERS_H
 #define QUORATE_RECEIVERS_H
@@ -33,7 +34,8 @@ struct rota {
 	char *at;               /* when turns begin: "09:00" */
 	char *zone;             /* of this time; NULL: that of the organization */
 	struct list exceptions; /* of struct rota_exception */
-	/* The members were changed at kept_wall_ms, and the turn of that instant stays with kept_member (NULL: with nobody). */
+	/* The members were changed at kept_wall_ms, and the turn of that instant stays with
+	 * kept_member (NULL: with nobody). */
 	char *kept_member;
 	int64_t kept_wall_ms;
 };
@@ -58,8 +60,8 @@ struct alert_route {
 	struct strings organizations; /* see customer_routes.h; empty: only its own */
 	/* What it matches. An empty list matches everything. */
 	struct strings services, kinds, severities;
-	struct strings
-		reasons;     /* codes and "CLASS.*", for the reason at the opening of the alert */
+	/* codes and "CLASS.*", for the reason at the opening of the alert */
+	struct strings reasons;
 	struct pairs labels; /* a monitor has to have all of them */
 	/* Alerts of these times only, as in a maintenance; `every` is empty: always. */
 	struct strings every;
@@ -81,8 +83,8 @@ struct receivers {
 	int64_t revision; /* +1 with each change */
 	int64_t format;   /* of the stored document; see receivers.c */
 	json_t *channels; /* a list of objects as in coordinator.yml, with secrets by their names */
-	struct list groups, routes,
-		rotas;      /* of struct channel_group, struct alert_route, struct rota */
+	/* Of struct channel_group, struct alert_route, struct rota. */
+	struct list groups, routes, rotas;
 	struct list people; /* of struct receiver_person */
 	json_t *senders;    /* a list like `channels`, without recipients; may be NULL */
 	/* {"routes/NAME": SOURCE} for the items that were applied with a source; may be NULL */
@@ -95,12 +97,14 @@ extern const struct schema receivers_schema;
 
 /* NULL: the organization has none. Borrowed until the loop turns. */
 const struct receivers *registry_receivers(struct registry *r, const char *organization);
-const struct receivers *registry_next_receivers(
-	struct registry *r, const struct receivers *after); /* in no order */
+/* In no order. */
+const struct receivers *registry_next_receivers(struct registry *r, const struct receivers *after);
 
 /*
- * IN: {"channels", "groups", "routes", "rotas", "people", "senders"}, which replace all that ORGANIZATION has; with "revision", only if this is the
- * present one. Rotas, people and senders stay if IN has no member for them, because older clients do not know them. The caller has checked the keys of the channels. With ONLY_CHECK nothing is stored, and DONE is not called.
+ * IN: {"channels", "groups", "routes", "rotas", "people", "senders"}, which replace all that
+ * ORGANIZATION has; with "revision", only if this is the present one. Rotas, people and senders
+ * stay if IN has no member for them, because older clients do not know them. The caller has checked
+ * the keys of the channels. With ONLY_CHECK nothing is stored, and DONE is not called.
  */
 MUST_CHECK int registry_set_receivers(struct registry *r, const char *organization,
 	const json_t *in, bool only_check, struct problems *p, registry_done_fn done, void *arg);
@@ -109,8 +113,8 @@ MUST_CHECK int registry_set_receivers_as(struct registry *r, const char *scope,
 	const char *organization, const json_t *in, bool only_check, struct problems *p,
 	registry_done_fn done, void *arg);
 
-/* Decodes IN into OUT, with all that it keeps of OLD (may be NULL): lists that IN leaves out, take-overs and running turns. The
- * caller clears OUT, also after a failure. */
+/* Decodes IN into OUT, with all that it keeps of OLD (may be NULL): lists that IN leaves out,
+ * take-overs and running turns. The caller clears OUT, also after a failure. */
 MUST_CHECK int receivers_decode(
 	const json_t *in, const struct receivers *old, struct receivers *out, struct problems *p);
 /* Whether RC (may be NULL) has a channel or a sender. */

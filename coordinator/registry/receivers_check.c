@@ -112,7 +112,8 @@ static void check_names(const struct receivers *rc, struct problems *p)
 				reject_duplicate_name(p, "routes", i, route_at(rc, i)->name);
 }
 
-/* The person, channel or group, or (ROTAS) rota, whose name is most similar to NAME; NULL: none is. */
+/* The person, channel or group, or (ROTAS) rota, whose name is most similar to NAME; NULL: none
+ * is. */
 static const char *nearest(const struct receivers *rc, const char *name, bool rotas)
 {
 	const char *names[4 * RECEIVERS_MAX];
@@ -221,7 +222,8 @@ static void check_person(const struct receivers *rc, size_t i, struct problems *
 
 enum visit { UNSEEN, ENTERED, LEFT };
 
-/* Goes through the groups below the I-th one. Returns whether one of them contains itself, which is reported. */
+/* Goes through the groups below the I-th one. Returns whether one of them contains itself, which is
+ * reported. */
 static bool is_circular(
 	const struct receivers *rc, size_t i, enum visit *visits, struct problems *p)
 {
@@ -274,7 +276,8 @@ static void check_groups(const struct receivers *rc, struct problems *p)
 
 /* ---- rotas */
 
-/* An override is in no file or form, so the problem is reported at its rota, with the command that ends it. */
+/* An override is in no file or form, so the problem is reported at its rota, with the command that
+ * ends it. */
 static void reject_removal_with_override(const struct receivers *rc, const struct rota *rota,
 	const struct rota_exception *e, const char *path, struct problems *p)
 {
@@ -363,7 +366,8 @@ static void check_default(
 				route_at(rc, k)->name);
 }
 
-/* An unregistered organization can end at any time, which must not prevent other changes. So only new names have to exist. */
+/* An unregistered organization can end at any time, which must not prevent other changes. So only
+ * new names have to exist. */
 void route_check_organizations(struct registry *r, const char *owner, const struct receivers *old,
 	const struct strings *names, const char *path, struct problems *p)
 {

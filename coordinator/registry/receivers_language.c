@@ -15,7 +15,8 @@ static bool is_listed(const struct strings *names, const char *name)
 	return false;
 }
 
-/* The channel of CHANNELS that CHANNEL continues, under the same name or another one; NULL: it is new. */
+/* The channel of CHANNELS that CHANNEL continues, under the same name or another one; NULL: it is
+ * new. */
 static const json_t *find_earlier(const json_t *channels, const json_t *channel)
 {
 	const json_t *formerly = json_object_get(channel, "formerly"), *name,

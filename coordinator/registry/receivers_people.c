@@ -90,7 +90,8 @@ json_t *receivers_way_channel(
 	return out;
 }
 
-/* A former name that is in use again, or still, is ignored: its messages belong to somebody else. */
+/* A former name that is in use again, or still, is ignored: its messages belong to somebody
+ * else. */
 json_t *person_channel(
 	const struct receivers *rc, const struct receiver_person *person, enum person_way way)
 {
@@ -161,7 +162,8 @@ const struct way *way_of(const char *name, const char *owner)
 	return NULL;
 }
 
-/* Whether NAME is that of PERSON, or of the channel for one of the addresses, while the person is called CALLED. */
+/* Whether NAME is that of PERSON, or of the channel for one of the addresses, while the person is
+ * called CALLED. */
 static bool person_has_name(
 	const struct receiver_person *person, const char *called, const char *name)
 {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * People, and the senders through which they are reached. Both are a short way to write channels and groups: each address of a person
- * is a channel NAME.email, NAME.sms or NAME.phone, and the person is the group of these. Routing and delivery see only those.
+ * People, and the senders through which they are reached. Both are a short way to write channels
+ * and groups: each address of a person is a channel NAME.email, NAME.sms or NAME.phone, and the
+ * person is the group of these. Routing and delivery see only those.
  */
 #ifndef QUORATE_RECEIVERS_PEOPLE_H
 #define QUORATE_RECEIVERS_PEOPLE_H
@@ -42,7 +43,8 @@ json_t *receivers_way_channel(
 /* The same for an address that PERSON of RC has, with the former names of that channel. */
 json_t *person_channel(
 	const struct receivers *rc, const struct receiver_person *person, enum person_way way);
-/* All channels of RC, complete: those that are written, then those of its people; a new reference. */
+/* All channels of RC, complete: those that are written, then those of its people; a new
+ * reference. */
 json_t *receivers_channels(const struct receivers *rc);
 
 /* NULL: RC has no person NAME. */
@@ -51,12 +53,14 @@ const struct receiver_person *person_find(const struct receivers *rc, const char
 struct strings person_members(const struct receiver_person *person);
 /* Whether NAME is one of the first N people of RC, or the channel for one of their addresses. */
 bool people_have_name(const struct receivers *rc, size_t n, const char *name);
-/* The present name of the person or way of RC that was called NAME, a new text; NULL: there is none. */
+/* The present name of the person or way of RC that was called NAME, a new text; NULL: there is
+ * none. */
 char *people_renamed(const struct receivers *rc, const char *name);
 /* The way of NAME, if that is OWNER.email, OWNER.sms or OWNER.phone; otherwise NULL. */
 const struct way *way_of(const char *name, const char *owner);
 
-/* Replaces the addresses in PEOPLE, an encoded list (may be NULL), for callers who may not edit them. */
+/* Replaces the addresses in PEOPLE, an encoded list (may be NULL), for callers who may not edit
+ * them. */
 void people_redact(json_t *people);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * An index from a name to the monitors that refer to it. With it, changing an object takes time in proportion to the monitors
- * that use this object, however many others there are.
+ * An index from a name to the monitors that refer to it. With it, changing an object takes time in
+ * proportion to the monitors that use this object, however many others there are.
  */
 #ifndef QUORATE_REGISTRY_REFERENCES_H
 #define QUORATE_REGISTRY_REFERENCES_H
@@ -26,8 +26,8 @@ struct reference {
 };
 
 /*
- * The first reference to NAME, or NULL; `next` leads to the others, one for each monitor. Services, labels and parents are
- * compared as by name_same(). Borrowed until a monitor changes.
+ * The first reference to NAME, or NULL; `next` leads to the others, one for each monitor. Services,
+ * labels and parents are compared as by name_same(). Borrowed until a monitor changes.
  */
 const struct reference *references_first(struct registry *r, enum referent kind, const char *name);
 size_t references_count(struct registry *r, enum referent kind, const char *name);

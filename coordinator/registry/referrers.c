@@ -19,14 +19,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Only parents and channels are stored by name. The others hold ids, which a rename keeps and a move does not. */
+/* Only parents and channels are stored by name. The others hold ids, which a rename keeps and a
+ * move does not. */
 // clang-format off
 const struct referrer referrers[] = {
 	{&monitor_type, &monitor_type, "parents", offsetof(struct monitor, parents), .prevents = FATE_REMOVED | FATE_MOVED | FATE_RENAMED},
 	{&objective_type, &monitor_type, "monitors", offsetof(struct objective, about.monitors), .shows_past = true},
 	{&status_page_type, &monitor_type, "components", offsetof(struct status_component, about.monitors),
 	 .list = offsetof(struct status_page, components), .item_bytes = sizeof(struct status_component), .shows_past = true},
-	/* A site is often removed during its maintenance. A moved one would alert, although the window goes on. */
+	/* A site is often removed during its maintenance. A moved one would alert, although the
+	 * window goes on. */
 	{&maintenance_type, &monitor_type, "monitors", offsetof(struct maintenance, about.monitors), .prevents = FATE_MOVED},
 	/* The reports have the past of a former monitor under its id. */
 	{&exclusion_type, &monitor_type, "monitors", offsetof(struct excluded_period, about.monitors), .prevents = 0},
@@ -110,7 +112,8 @@ struct child_check {
 	struct mark *marks;
 };
 
-/* A new monitor may take the place of a removed one. After a rename, that would silently change the parent. */
+/* A new monitor may take the place of a removed one. After a rename, that would silently change the
+ * parent. */
 static void check_parent(void *arg, const char *text)
 {
 	const struct child_check *c = arg;
@@ -129,7 +132,8 @@ static void check_parent(void *arg, const char *text)
 			child->name, text);
 }
 
-/* The plan checks the parents of its own monitors. One problem is enough for a parent with many children. */
+/* The plan checks the parents of its own monitors. One problem is enough for a parent with many
+ * children. */
 static void check_children(struct child_check *c, const char *text, size_t problems_before)
 {
 	char id[ID_TEXT_SIZE];

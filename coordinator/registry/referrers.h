@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * One table of the members that name a monitor or a channel from outside, with the changes that each of them prevents. Removal, pruning,
- * moving and renaming follow it. Organizations, regions and secrets are protected by `refuse_removal` (object.h), and the names
- * within the receivers of one organization by receivers_check.c.
+ * One table of the members that name a monitor or a channel from outside, with the changes that
+ * each of them prevents. Removal, pruning, moving and renaming follow it. Organizations, regions
+ * and secrets are protected by `refuse_removal` (object.h), and the names within the receivers of
+ * one organization by receivers_check.c.
  */
 #ifndef QUORATE_REGISTRY_REFERRERS_H
 #define QUORATE_REGISTRY_REFERRERS_H
@@ -30,11 +31,13 @@ void referrer_each_name(const struct referrer *row, const void *object,
 
 /* The removal of the registered monitor M alone. */
 void referrers_check_removal(struct registry *r, const struct monitor *m, struct problems *p);
-/* The FATE of the registered monitor OLD in the plan with MARKS (may be NULL), with regard to other monitors. */
+/* The FATE of the registered monitor OLD in the plan with MARKS (may be NULL), with regard to other
+ * monitors. */
 struct mark;
 void referrers_check_monitors(struct registry *r, const struct monitor *old,
 	enum referent_fate fate, struct mark *marks, const char *path, struct problems *p);
-/* The FATE of those of the N ITEMS of a plan that are PLAN_REMOVE, with regard to all other types. */
+/* The FATE of those of the N ITEMS of a plan that are PLAN_REMOVE, with regard to all other
+ * types. */
 void referrers_check_objects(struct registry *r, const struct plan_item *items, size_t n,
 	enum referent_fate fate, const char *path, struct problems *p);
 /* The change of an organization's receivers from OLD to NOW (NULL: they are removed). */
@@ -44,9 +47,11 @@ void referrers_check_channels(struct registry *r, const struct receivers *old,
 
 /* The monitors that have PARENT as a parent: a new object with their names by their ids. */
 json_t *referrers_children(struct registry *r, const struct monitor *parent);
-/* Whether NAME, as ORGANIZATION/NAME, leads to an email channel of RC (may be NULL), possibly through `formerly`. */
+/* Whether NAME, as ORGANIZATION/NAME, leads to an email channel of RC (may be NULL), possibly
+ * through `formerly`. */
 bool referrers_find_email(const struct receivers *rc, const char *name);
-/* As an `email_channel`: the email sender of the page's own organization. No channel can have this name. */
+/* As an `email_channel`: the email sender of the page's own organization. No channel can have this
+ * name. */
 #define EMAIL_SENDER "sender:email"
 
 #endif

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * Rotas: whose turn it is at a given time. Turns follow from the day of the first one, in both
- * directions, so that at every time somebody is on call. A hand-over comes at a local time of day, so a turn is an hour
- * longer or shorter when clocks change. Only a turn during which the members were changed is stored (rota_change.c).
+ * directions, so that at every time somebody is on call. A hand-over comes at a local time of day,
+ * so a turn is an hour longer or shorter when clocks change. Only a turn during which the members
+ * were changed is stored (rota_change.c).
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers.h"
@@ -14,7 +15,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Consecutive turns of one person are joined, up to this many, since a rota with one person has no end. */
+/* Consecutive turns of one person are joined, up to this many, since a rota with one person has no
+ * end. */
 #define JOINED_MAX 60
 
 /* ---- the tables */

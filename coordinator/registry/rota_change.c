@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The state that a rota keeps when its definition is replaced. A file describes the schedule, and knows neither the take-overs that
- * people have entered since, nor whose turn is running. Applying it must not change who is on call by accident.
+ * The state that a rota keeps when its definition is replaced. A file describes the schedule, and
+ * knows neither the take-overs that people have entered since, nor whose turn is running. Applying
+ * it must not change who is on call by accident.
  */
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/internal.h"
@@ -46,7 +47,8 @@ static bool same_hand_overs(const struct rota *a, const struct rota *b)
 	       strcmp(a->at, b->at) == 0;
 }
 
-/* Whether ROTA of RC is new, BEFORE of OLD is gone, and both have the same people at the same times. */
+/* Whether ROTA of RC is new, BEFORE of OLD is gone, and both have the same people at the same
+ * times. */
 static bool replaces(const struct rota *rota, const struct receivers *rc, const struct rota *before,
 	const struct receivers *old)
 {
@@ -63,7 +65,8 @@ static bool replaces(const struct rota *rota, const struct receivers *rc, const 
 	return same;
 }
 
-/* The rota of OLD (may be NULL) that ROTA is under a new name. NULL: there is none, or the pairing is ambiguous. */
+/* The rota of OLD (may be NULL) that ROTA is under a new name. NULL: there is none, or the pairing
+ * is ambiguous. */
 static const struct rota *renamed_from(
 	const struct rota *rota, const struct receivers *rc, const struct receivers *old)
 {
@@ -143,8 +146,9 @@ static void copy_take_overs(struct rota *rota, const struct rota *old)
 }
 
 /*
- * A take-over that has ended must not prevent the removal of its channel. One that the definition has begun to list belongs to the
- * definition from now on, so that it goes when the file no longer has it.
+ * A take-over that has ended must not prevent the removal of its channel. One that the definition
+ * has begun to list belongs to the definition from now on, so that it goes when the file no longer
+ * has it.
  */
 static void drop_take_overs(
 	struct rota *rota, const struct rota *old, const struct receivers *rc, int64_t wall_ms)

@@ -18,7 +18,8 @@ static const char *const derived[] = {"quorum.undetermined", "quorum.failures", 
 	"objective.exhausted"};
 #define CODES_MAX (REASON_COUNT + ARRAY_LEN(derived))
 
-/* A result with an internal reason is no vote, so no alert has such a reason. Nor does a warning without a threshold open one. */
+/* A result with an internal reason is no vote, so no alert has such a reason. Nor does a warning
+ * without a threshold open one. */
 static size_t list_codes(const char *out[CODES_MAX])
 {
 	size_t n = 0;

@@ -14,7 +14,8 @@
 #include <string.h>
 
 #define NOTE_MAX 500
-/* An outage is dated back to its first vote when it is confirmed, so the end of a month takes some time to become final. */
+/* An outage is dated back to its first vote when it is confirmed, so the end of a month takes some
+ * time to become final. */
 #define SETTLE_MS (HOUR_S * 1000)
 
 // clang-format off

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Sealed months. The ledger and the tenures of a month that is over do not change, so a seal stores no figures. It fixes the other
- * inputs of a report: the time zone, the objectives and the exclusions. The exclusions that it lists cannot be changed, and later ones
- * are corrections.
+ * Sealed months. The ledger and the tenures of a month that is over do not change, so a seal stores
+ * no figures. It fixes the other inputs of a report: the time zone, the objectives and the
+ * exclusions. The exclusions that it lists cannot be changed, and later ones are corrections.
  */
 #ifndef QUORATE_REGISTRY_SEALS_H
 #define QUORATE_REGISTRY_SEALS_H
@@ -16,8 +16,11 @@ struct sealed_month {
 	char *time_zone;
 	int64_t from_wall_ms, to_wall_ms;
 	struct strings exclusions; /* ids as text */
-	bool since_creation; /* false in seals of version 0.2, where the time before a monitor existed counts as not monitored */
-	bool has_objectives; /* false in seals of versions before 0.4: the present objectives apply */
+	/* false in seals of version 0.2, where the time before a monitor existed counts as not
+	 * monitored */
+	bool since_creation;
+	/* false in seals of versions before 0.4: the present objectives apply */
+	bool has_objectives;
 	struct list objectives; /* of struct objective, with name, criteria and target */
 	char *by;
 	int64_t created_wall_ms;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The links in memory, which the store mirrors. A secret is random, so that its hash needs no salt and need not be slow. */
+/* The links in memory, which the store mirrors. A secret is random, so that its hash needs no salt
+ * and need not be slow. */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/secret_urls.h"
 #include "coordinator/store/store_clock.h"

@@ -27,13 +27,16 @@ struct secret_url_use {
 	const char *what;      /* a kind of links, for example "ack" */
 	const json_t *details; /* an object whose content depends on the kind */
 	int64_t until_wall_ms; /* UNSET: the link has no end */
-	/* Whose quota it counts against: an organization, or the id of a key. NULL: the operator's. */
+	/* Whose quota it counts against: an organization, or the id of a key. NULL: the
+	 * operator's. */
 	const char *owner;
 };
-/* Makes a link, which works at once and is stored with B. SECRET is what the address ends with. False: its owner has too many. */
+/* Makes a link, which works at once and is stored with B. SECRET is what the address ends with.
+ * False: its owner has too many. */
 MUST_CHECK bool secret_urls_add(struct secret_urls *links, struct store_batch *b,
 	const struct secret_url_use *use, char secret[LINK_SECRET_SIZE]);
-/* Adds a link with a SECRET that the caller has generated, of any length. The caller limits their number, see secret_urls_count(). */
+/* Adds a link with a SECRET that the caller has generated, of any length. The caller limits their
+ * number, see secret_urls_count(). */
 void secret_urls_note(struct secret_urls *links, struct store_batch *b,
 	const struct secret_url_use *use, const char *secret);
 /* The same with a given ID. It replaces the link that has this id and this secret. */
@@ -41,7 +44,8 @@ void secret_urls_put(struct secret_urls *links, struct store_batch *b, const str
 	const struct secret_url_use *use, const char *secret);
 /* As secret_urls_find(), by the id of the link. */
 json_t *secret_urls_details(const struct secret_urls *links, const char *what, const struct id *id);
-/* Returns how many valid links for WHAT OWNER has, and appends their ids to IDS, which may be NULL. */
+/* Returns how many valid links for WHAT OWNER has, and appends their ids to IDS, which may be
+ * NULL. */
 struct buf;
 size_t secret_urls_owned_ids(
 	const struct secret_urls *links, const char *what, const char *owner, struct buf *ids);
@@ -50,10 +54,12 @@ void secret_urls_remove_id(struct secret_urls *links, struct store_batch *b, con
 /* Ends the link with SECRET, if there is one. */
 void secret_urls_remove_secret(
 	struct secret_urls *links, struct store_batch *b, const char *secret);
-/* The same as secret_urls_remove_id() in a batch of its own, as STORE_EVENTUALLY. DONE may be NULL. */
+/* The same as secret_urls_remove_id() in a batch of its own, as STORE_EVENTUALLY. DONE may be
+ * NULL. */
 void secret_urls_revoke(
 	struct secret_urls *links, const struct id *id, store_done_fn done, void *arg);
-/* The details of the link with SECRET, a new reference. NULL: there is no such link for WHAT, or it has ended. */
+/* The details of the link with SECRET, a new reference. NULL: there is no such link for WHAT, or it
+ * has ended. */
 json_t *secret_urls_find(const struct secret_urls *links, const char *what, const char *secret);
 /* The details of all valid links for WHAT; a new array. */
 json_t *secret_urls_all(const struct secret_urls *links, const char *what);

@@ -14,7 +14,8 @@
 
 const char *const session_kind_names[] = {"short", "long", "wall", NULL};
 
-/* ---- devices. A user agent also names the browsers that it derives from, so the first row that matches counts. */
+/* ---- devices. A user agent also names the browsers that it derives from, so the first row that
+ * matches counts. */
 
 struct product {
 	const char *token, *name;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The stored sessions of browsers. Each is a link (secret_urls.h) whose secret is the cookie and whose owner is its API key, so it
- * survives restarts and failover, and ends with the key.
+ * The stored sessions of browsers. Each is a link (secret_urls.h) whose secret is the cookie and
+ * whose owner is its API key, so it survives restarts and failover, and ends with the key.
  */
 #ifndef QUORATE_REGISTRY_SESSIONS_H
 #define QUORATE_REGISTRY_SESSIONS_H
@@ -26,10 +26,12 @@ struct browser_session {
 	int64_t used_wall_ms;
 };
 
-/* A session that begins now and does not outlive KEY. Only fixed words are taken from USER_AGENT, which may be NULL. */
+/* A session that begins now and does not outlive KEY. Only fixed words are taken from USER_AGENT,
+ * which may be NULL. */
 struct browser_session sessions_make(
 	const struct api_key *key, enum session_kind kind, const char *user_agent);
-/* Adds S, or replaces it. A key with too many sessions loses the one that was used least recently. */
+/* Adds S, or replaces it. A key with too many sessions loses the one that was used least
+ * recently. */
 void sessions_put(struct secret_urls *links, struct store_batch *b, const struct browser_session *s,
 	const char *secret);
 /* Both return false if there is no such session, or if it has ended. */

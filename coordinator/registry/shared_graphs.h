@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Shared graphs: links that show the response times of one monitor in one period, without a login. As with API keys, only the hash
- * of the secret in the URL is stored.
+ * Shared graphs: links that show the response times of one monitor in one period, without a login.
+ * As with API keys, only the hash of the secret in the URL is stored.
  */
 #ifndef QUORATE_REGISTRY_SHARED_GRAPHS_H
 #define QUORATE_REGISTRY_SHARED_GRAPHS_H
@@ -35,7 +35,8 @@ const struct registered *shared_graph_monitor(
 struct shared_graph *shared_graph_find(struct registry *r, const char *secret);
 /* To be called about once a second: deletes the links that have ended by the retention clock. */
 void registry_expire_shared_graphs(struct registry *r);
-/* Shortens the title of G to the host if it is the target of M, or a URL that is the name of M. Paths and queries may have tokens. */
+/* Shortens the title of G to the host if it is the target of M, or a URL that is the name of M.
+ * Paths and queries may have tokens. */
 void shared_graph_hide_target(struct shared_graph *g, const struct monitor *m);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * A silent route selects monitors of whose alerts the receivers of its owner are not notified, whatever the other routes say.
- * It is no route in any other respect.
+ * A silent route selects monitors of whose alerts the receivers of its owner are not notified,
+ * whatever the other routes say. It is no route in any other respect.
  */
 #ifndef QUORATE_REGISTRY_SILENT_ROUTES_H
 #define QUORATE_REGISTRY_SILENT_ROUTES_H
@@ -12,7 +12,8 @@
 #define SILENT_LABEL_NAME  "notify"
 #define SILENT_LABEL_VALUE "nobody"
 
-/* The silent routes that select a monitor; NULL: none does. They are borrowed from the receivers. */
+/* The silent routes that select a monitor; NULL: none does. They are borrowed from the
+ * receivers. */
 struct silent_routes {
 	const struct alert_route *own, *providers;
 };
@@ -25,7 +26,8 @@ bool silence_hides_parent(
 	struct registry *r, const struct monitor *parent, const struct monitor *child);
 /*
  * The silent route because of which no route of an organization that SCOPE owns notifies anybody of
- * M, or NULL. A provider that is on call for a customer is notified in spite of the customer's route.
+ * M, or NULL. A provider that is on call for a customer is notified in spite of the customer's
+ * route.
  */
 const struct alert_route *silence_for(
 	struct registry *r, const char *scope, const struct monitor *m);

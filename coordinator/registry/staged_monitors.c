@@ -14,7 +14,8 @@ void transaction_join(struct transaction *t, struct plan *plan)
 	t->plan = plan;
 }
 
-/* The index is made at its first use: most transactions with many monitors have nothing that refers to one. */
+/* The index is made at its first use: most transactions with many monitors have nothing that refers
+ * to one. */
 static struct mark *marks_of(struct transaction *t)
 {
 	if (t && t->plan && !t->marks)

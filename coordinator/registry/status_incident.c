@@ -82,7 +82,8 @@ void status_incidents_identify(struct status_page *page, struct problems *p)
 	free(listed);
 }
 
-/* A file may omit updates, so an update that is stored with its time and text corrects no other one. */
+/* A file may omit updates, so an update that is stored with its time and text corrects no other
+ * one. */
 static bool corrects_time(
 	const struct status_notice *notice, const struct status_notice *given, size_t i)
 {

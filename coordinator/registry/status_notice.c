@@ -132,7 +132,8 @@ static void append(struct status_notice *notice, const struct status_text *given
 	*text_at(notice, notice->texts.n++) = text;
 }
 
-/* Sets the stage of update I, and the end of NOTICE to the first update from which on it stays resolved. */
+/* Sets the stage of update I, and the end of NOTICE to the first update from which on it stays
+ * resolved. */
 static void restage(struct status_notice *notice, size_t i, enum status_stage stage)
 {
 	size_t last = notice->texts.n - 1;
@@ -201,7 +202,8 @@ static void set_components(const struct status_page *page, struct status_notice 
 	notice->components = set;
 }
 
-/* The rules for a NOTICE that was changed. WAS_OPEN: it was unresolved before, so no limit may keep it from being resolved. */
+/* The rules for a NOTICE that was changed. WAS_OPEN: it was unresolved before, so no limit may keep
+ * it from being resolved. */
 static void check_notice(const struct status_page *page, const struct status_notice *notice,
 	bool was_open, const char *path, struct problems *p)
 {
@@ -357,7 +359,8 @@ static bool select_alike(const struct coverage *a, const struct coverage *b)
 	return same;
 }
 
-/* Components have no id. One was renamed if its name is gone, and a new name selects the same monitors. NULL: NAME was not. */
+/* Components have no id. One was renamed if its name is gone, and a new name selects the same
+ * monitors. NULL: NAME was not. */
 static const char *new_name(
 	const struct status_page *page, const struct status_page *old, const char *name)
 {
@@ -410,7 +413,8 @@ static void sort_in(struct status_page *page, struct status_notice *notice)
 	*notice = moved;
 }
 
-/* The number of an update never changes, because subscribers are notified of those after the last known one. */
+/* The number of an update never changes, because subscribers are notified of those after the last
+ * known one. */
 static void merge_update(struct status_notice *notice, const struct status_text *given,
 	int64_t now_wall_ms, const char *path, struct problems *p)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The incidents of a status page, which the API and the store call notices. A notice is part of its page, and stays until somebody
- * removes it: its id is in a URL that customers have. Pure.
+ * The incidents of a status page, which the API and the store call notices. A notice is part of its
+ * page, and stays until somebody removes it: its id is in a URL that customers have. Pure.
  */
 #ifndef QUORATE_REGISTRY_STATUS_NOTICE_H
 #define QUORATE_REGISTRY_STATUS_NOTICE_H
@@ -74,7 +74,8 @@ struct status_page;
 /* NULL: PAGE has no such notice. */
 struct status_notice *status_notice_find(const struct status_page *page, const struct id *id);
 
-/* ---- changes of a page that is not in the registry. After a problem, the page has to be discarded. */
+/* ---- changes of a page that is not in the registry. After a problem, the page has to be
+ * discarded. */
 
 void status_notice_post(
 	struct status_page *page, const json_t *in, int64_t now_wall_ms, struct problems *p);

@@ -216,7 +216,8 @@ static void check_components(const struct draft *d, struct problems *p)
 		check_component(d, i, p);
 }
 
-/* The host decides what every visitor of it gets, so only those who manage what all organizations share may set it. */
+/* The host decides what every visitor of it gets, so only those who manage what all organizations
+ * share may set it. */
 static void check_host_is_free(const struct draft *d, struct problems *p)
 {
 	const struct status_page *page = d->object, *old = d->old;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The definition of a status page: the monitors of an organization that it shows, under names that
- * customers know, and its notices. The state shown for a monitor is measured, and the definition cannot
- * override it.
+ * customers know, and its notices. The state shown for a monitor is measured, and the definition
+ * cannot override it.
  */
 #ifndef QUORATE_REGISTRY_STATUS_PAGE_H
 #define QUORATE_REGISTRY_STATUS_PAGE_H
@@ -24,8 +24,8 @@ struct status_link {
 struct status_component {
 	char *name;
 	char *group; /* NULL: it is in none */
-	/* Selects the component's monitors. Its `organization` is unset, because the page's organization
-	 * always applies. */
+	/* Selects the component's monitors. Its `organization` is unset, because the page's
+	 * organization always applies. */
 	struct coverage about;
 	bool show_response_time;
 	int64_t covers;                     /* number of monitors, in API responses only */
@@ -49,8 +49,8 @@ struct status_page {
 	char *email_channel; /* NAME or ORGANIZATION/NAME; NULL: visitors cannot subscribe */
 	bool hidden;         /* `private`: reachable only by those who know its URL */
 	char *address;       /* SECRET; the unguessable part of a private page's URL */
-	struct list components,
-		notices; /* of struct status_component, struct status_notice, the oldest first */
+	/* Of struct status_component, struct status_notice, the oldest first. */
+	struct list components, notices;
 	struct list incidents; /* of struct status_notice, in input only: they become notices */
 	int64_t created_wall_ms;
 	char *url;    /* in API responses only */

@@ -211,7 +211,8 @@ struct loading {
 	bool failed;
 };
 
-/* An older coordinator on the same database removes a monitor without its tenures. No purge would find those. */
+/* An older coordinator on the same database removes a monitor without its tenures. No purge would
+ * find those. */
 static void load(void *arg, const struct id *id, const json_t *document)
 {
 	struct loading *l = arg;

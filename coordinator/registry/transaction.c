@@ -110,7 +110,8 @@ static void reject_busy(const struct object_type *type, const void *object, stru
 	problems_add(p, "name", "'%s' is being changed right now; try again", label(type, object));
 }
 
-/* Two changes of one object must not be staged together or be in flight together: the second would not know of the first. */
+/* Two changes of one object must not be staged together or be in flight together: the second would
+ * not know of the first. */
 static void check_no_concurrent_change(struct transaction *t, const struct object_type *type,
 	const void *object, struct problems *p)
 {
@@ -283,7 +284,8 @@ void transaction_restore(struct transaction *t, const struct object_type *type, 
 
 /* ---- rules over the whole transaction */
 
-/* Objects that are being created count, so that parallel requests cannot exceed a quota together. */
+/* Objects that are being created count, so that parallel requests cannot exceed a quota
+ * together. */
 static void check_quota(struct transaction *t, const struct object_type *type, const char *owner,
 	struct problems *p)
 {
@@ -297,7 +299,8 @@ static void check_quota(struct transaction *t, const struct object_type *type, c
 			collection_count(&change->transaction->collection[type->kind], owner) > 0)
 			now += collection_count(
 				&change->transaction->collection[type->kind], owner);
-	/* Keys for several organizations have no owner either, and must not lock the operator out. */
+	/* Keys for several organizations have no owner either, and must not lock the operator
+	 * out. */
 	if (owner[0] || t->scope || !type->owned_by)
 		quota_check_objects(r, type, owner[0] ? owner : NULL, now, more, p);
 }
@@ -345,7 +348,8 @@ static bool ends_organization(const struct staged *s)
 	return s->type == &organization_type && s->kind == PLAN_REMOVE;
 }
 
-/* These entries come last, because the next start would attribute a later entry to a new organization of the same name. */
+/* These entries come last, because the next start would attribute a later entry to a new
+ * organization of the same name. */
 void transaction_audit_last(const struct transaction *t, struct store_batch *b)
 {
 	for (const struct staged *s = NULL; (s = transaction_next(t, s));)

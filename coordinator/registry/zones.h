@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: MIT
 /*
- * Time zones that this machine does not have. Input with one is rejected. A stored object may still have one, from an
- * earlier release or another version of tzdata: it loads, and is reported here.
+ * Time zones that this machine does not have. Input with one is rejected. A stored object may still
+ * have one, from an earlier release or another version of tzdata: it loads, and is reported here.
  */
 #ifndef QUORATE_REGISTRY_ZONES_H
 #define QUORATE_REGISTRY_ZONES_H
 
 #include "coordinator/registry/registry.h"
 
-/* Adds a problem below PATH if M is a heartbeat whose time zone is unknown, or whose schedule has no time in the future. */
+/* Adds a problem below PATH if M is a heartbeat whose time zone is unknown, or whose schedule has
+ * no time in the future. */
 void zones_check_monitor(const struct monitor *m, const char *path, struct problems *p);
-/* Adds a warning if M is a heartbeat whose schedule is in UTC only for lack of a time zone, while this machine has another one. */
+/* Adds a warning if M is a heartbeat whose schedule is in UTC only for lack of a time zone, while
+ * this machine has another one. */
 void zones_warn_of_utc(struct registry *r, const struct monitor *m, struct problems *p);
-/* Adds a warning to OUT if IN, a maintenance as it was written, recurs in UTC for lack of a zone, while its ORGANIZATION (may be NULL) or
- * else `default` has another one. */
+/* Adds a warning to OUT if IN, a maintenance as it was written, recurs in UTC for lack of a zone,
+ * while its ORGANIZATION (may be NULL) or else `default` has another one. */
 void zones_warn_of_maintenance(
 	struct registry *r, const char *organization, const json_t *in, json_t *out);
 /* Adds a problem with MEMBER of the object at PATH if ZONE is set and unknown. */

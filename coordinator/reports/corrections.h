@@ -6,8 +6,8 @@
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/seals.h"
 
-/* Returns a new object with the corrections of the tenure that W is at, by the ids of their exclusions. The reason of an exclusion
- * that SCOPE does not see is null. */
+/* Returns a new object with the corrections of the tenure that W is at, by the ids of their
+ * exclusions. The reason of an exclusion that SCOPE does not see is null. */
 json_t *corrections_find(struct registry *r, const struct sealed_month *seal,
 	const struct tenure_walk *w, const char *scope);
 /* Returns a new list of the members of such an object, oldest first. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A list has {"from_s", "to_s", "reason"} for each exclusion, sorted by the start. Exclusions may overlap. */
+/* A list has {"from_s", "to_s", "reason"} for each exclusion, sorted by the start. Exclusions may
+ * overlap. */
 #include "coordinator/reports/excluded.h"
 
 #include "coordinator/registry/exclusions.h"

@@ -94,7 +94,8 @@ static void take_spans(struct ledger_reading *g, const json_t *spans)
 	}
 }
 
-/* Distributes LIST to the readings of the range that begins at G. Returns how many of them are complete. */
+/* Distributes LIST to the readings of the range that begins at G. Returns how many of them are
+ * complete. */
 static size_t take_range(struct ledger_reading *g, const json_t *list)
 {
 	size_t at = 0, rows = 0;
@@ -122,8 +123,8 @@ static void range_cb(void *arg, enum store_error error, const json_t *list)
 	bool failed = error == STORE_FAILED || !list;
 	size_t n = g->n_range, ended = failed ? n : take_range(g, list);
 
-	if (ended <
-		n) { /* This ledger may be longer than one response, and ledger_read() can page. */
+	/* This ledger may be longer than one response, and ledger_read() can page. */
+	if (ended < n) {
 		struct id monitor = g[ended].filter.monitor;
 
 		ledger_read(&g[ended], &monitor, filter.from_wall_s, filter.to_wall_s);

@@ -11,8 +11,8 @@ struct excluded_period;
 struct registry;
 struct sealed_month;
 
-/* The spans of one monitor, which are read in several steps. The struct belongs to the read operation
- * until done() or failed() is called. */
+/* The spans of one monitor, which are read in several steps. The struct belongs to the read
+ * operation until done() or failed() is called. */
 struct ledger_reading {
 	struct store *store;
 	int64_t now_s; /* the end time for spans that are still open */
@@ -28,8 +28,9 @@ struct ledger_reading {
 /* Reads the ledger of MONITOR from FROM_S to TO_S. */
 void ledger_read(struct ledger_reading *g, const struct id *monitor, int64_t from_s, int64_t to_s);
 /*
- * Like ledger_read() for each of the N readings at G, but without the cases of alerts. The caller sets each filter.monitor.
- * Ascending ids share one query, which also passes over all other ledgers between them.
+ * Like ledger_read() for each of the N readings at G, but without the cases of alerts. The caller
+ * sets each filter.monitor. Ascending ids share one query, which also passes over all other ledgers
+ * between them.
  */
 void ledger_read_range(struct ledger_reading *g, size_t n, int64_t from_s, int64_t to_s);
 /* Appends SPAN to G. It may overlap the earlier spans. */
@@ -37,7 +38,8 @@ void ledger_append(struct ledger_reading *g, const struct span *span);
 /* Appends to OUT the spans of G within W's current tenure. */
 void ledger_cut(
 	struct ledger_reading *out, const struct ledger_reading *g, const struct tenure_walk *w);
-/* Whether E excludes time of W's current tenure from the figures that have SEAL (NULL: none), and in OUT which. */
+/* Whether E excludes time of W's current tenure from the figures that have SEAL (NULL: none), and
+ * in OUT which. */
 bool ledger_excluded_span(const struct excluded_period *e, const struct tenure_walk *w,
 	const struct sealed_month *seal, struct span *out);
 /* Overlays the excluded periods on the spans of G within W's current tenure. */

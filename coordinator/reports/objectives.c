@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A count gathers the monitors that objectives cover, and adds each to its objectives, a few in one step. Between two counts there is a
- * pause of LOOK_MS, or longer where counting takes long: it gets a hundredth of a processor at most.
+ * A count gathers the monitors that objectives cover, and adds each to its objectives, a few in one
+ * step. Between two counts there is a pause of LOOK_MS, or longer where counting takes long: it
+ * gets a hundredth of a processor at most.
  */
 #include "coordinator/reports/objectives_internal.h"
 
@@ -162,8 +163,8 @@ static void look_at_former(struct objectives *os, struct timeline *t)
 		look(os, f, t, false);
 }
 
-/* While the ledgers of some monitors are not known, an objective that was counted before goes on without them: they are new to it.
- * The first count of an objective has to be whole. */
+/* While the ledgers of some monitors are not known, an objective that was counted before goes on
+ * without them: they are new to it. The first count of an objective has to be whole. */
 static void finish(struct objectives *os)
 {
 	struct registry *r = os->c->registry;

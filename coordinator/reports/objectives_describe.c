@@ -138,7 +138,8 @@ static json_t *labels_json(const struct pairs *labels)
 	return out;
 }
 
-/* "CAUSE; BUDGET", without the end of the sentence. The story of an alert shows only the cause. The caller frees the text. */
+/* "CAUSE; BUDGET", without the end of the sentence. The story of an alert shows only the cause. The
+ * caller frees the text. */
 static char *say_reason(const struct objective *o, const struct standing *s, int pace)
 {
 	static const char *const windows[PACE_COUNT] = {"hour", "6 hours", "3 days"};
@@ -214,8 +215,8 @@ void objective_judge(struct objectives *os, const struct objective *o, struct st
 	struct alert_signal signal = {
 		.clear = true, .severity = objective_severity(&s->sums, objective_target(o))};
 
-	/* The budget shrinks with all time that is not observed, and with outages that become known only after their end. Neither is a
-	 * reason to notify anybody. */
+	/* The budget shrinks with all time that is not observed, and with outages that become known
+	 * only after their end. Neither is a reason to notify anybody. */
 	if ((before->counted && !objective_has_new_downtime(&before->sums, &s->sums)) ||
 		(!before->revised && s->sums.down_until_s < before->at_wall_s)) {
 		enum severity shown = s->slot.open ? s->slot.severity : SEVERITY_NONE;

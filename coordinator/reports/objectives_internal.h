@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* What the files of the objectives share: what is known of each monitor, and what was counted for each objective. */
+/* What the files of the objectives share: what is known of each monitor, and what was counted for
+ * each objective. */
 #ifndef QUORATE_OBJECTIVES_INTERNAL_H
 #define QUORATE_OBJECTIVES_INTERNAL_H
 
@@ -26,7 +27,8 @@ struct timeline {
 	struct id monitor;
 	struct moment *at;
 	size_t n, room;
-	bool known; /* the ledger was read; before that the timeline has only what was added meanwhile */
+	/* The ledger was read; before that the timeline has only what was added meanwhile. */
+	bool known;
 	struct former_monitor *former; /* the monitor was removed; NULL: it was not */
 	uint32_t count;                /* the number of the count that looked at it last */
 	uint32_t gathered;             /* the number of the count that gathered it last */
@@ -34,7 +36,8 @@ struct timeline {
 };
 /* The monitor is in STATE from FROM_S on, whatever was said about that time. */
 void timeline_add(struct timeline *t, int64_t from_s, enum ledger_state state);
-/* Puts the resolved spans of G before what was added since the reading began. A span that ends at now_s of G lasts. */
+/* Puts the resolved spans of G before what was added since the reading began. A span that ends at
+ * now_s of G lasts. */
 void timeline_know(struct timeline *t, const struct ledger_reading *g);
 /* Forgets what ended before FROM_S. */
 void timeline_trim(struct timeline *t, int64_t from_s);
@@ -65,7 +68,8 @@ struct standing {
 	UT_hash_handle hh;
 };
 
-/* All objectives of one coordinator. A count looks at the monitors that they cover; then the ledgers that it has missed are read. */
+/* All objectives of one coordinator. A count looks at the monitors that they cover; then the
+ * ledgers that it has missed are read. */
 struct objectives {
 	struct coordinator *c;
 	struct standing *standings;  /* by objective */
@@ -108,7 +112,8 @@ void objectives_read(struct objectives *os);
 void objectives_lose(struct objectives *os, const struct registered *entry);
 
 /* ---- tell.c */
-/* Opens, changes or closes the alert of O after a count. BEFORE is S as it was before that count. */
+/* Opens, changes or closes the alert of O after a count. BEFORE is S as it was before that
+ * count. */
 void objective_judge(struct objectives *os, const struct objective *o, struct standing *s,
 	const struct standing *before);
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads from the store what the objectives need once: the ledgers of the monitors that they cover, one after the other, and which
- * monitors were removed. What the verdicts have noted is written first. So a ledger lacks nothing but what is added to its
- * timeline meanwhile.
+ * Reads from the store what the objectives need once: the ledgers of the monitors that they cover,
+ * one after the other, and which monitors were removed. What the verdicts have noted is written
+ * first. So a ledger lacks nothing but what is added to its timeline meanwhile.
  */
 #include "coordinator/reports/objectives_internal.h"
 
@@ -98,7 +98,8 @@ static void fail(void *arg)
 	end_reading(os);
 }
 
-/* Also a refusal is an answer: with a full disk the ledger is what it was, and what follows is in the timelines. */
+/* Also a refusal is an answer: with a full disk the ledger is what it was, and what follows is in
+ * the timelines. */
 static void written_cb(void *arg, enum store_error error UNUSED)
 {
 	read_next(arg);

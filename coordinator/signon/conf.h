@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The section single_sign_on of coordinator.yml, in both forms: a proxy on a socket, or an OpenID provider. */
+/* The section single_sign_on of coordinator.yml, in both forms: a proxy on a socket, or an OpenID
+ * provider. */
 #ifndef QUORATE_SIGNON_CONF_H
 #define QUORATE_SIGNON_CONF_H
 

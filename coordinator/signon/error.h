@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Why a login with OpenID Connect failed: in English for the log, and in the language of the browser for the person. */
+/* Why a login with OpenID Connect failed: in English for the log, and in the language of the
+ * browser for the person. */
 #ifndef QUORATE_SIGNON_ERROR_H
 #define QUORATE_SIGNON_ERROR_H
 
@@ -19,7 +20,8 @@ struct oidc_error {
 	char translated[OIDC_ERROR_SIZE]; /* by the catalog that was current, see i18n.h */
 };
 
-/* Fills in ERROR, and returns -1. The arguments may come from a peer: both texts are UTF-8 without control characters. */
+/* Fills in ERROR, and returns -1. The arguments may come from a peer: both texts are UTF-8 without
+ * control characters. */
 int oidc_fail(struct oidc_error *error, enum oidc_fault fault, const char *format, ...)
 	PRINTF_LIKE(3, 4);
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * An exchange is a chain of requests: discovery and keys (unless they are known), token, keys again (for an unknown key id) and
- * userinfo (for missing claims). Each step either starts the next request, or ends the exchange.
+ * An exchange is a chain of requests: discovery and keys (unless they are known), token, keys again
+ * (for an unknown key id) and userinfo (for missing claims). Each step either starts the next
+ * request, or ends the exchange.
  */
 #include "coordinator/signon/provider.h"
 
@@ -38,7 +39,8 @@ struct oidc_provider {
 	struct oidc_exchange *exchanges; /* including `refresh` */
 };
 
-/* A step gets a response with the status 200 and a JSON object. It returns -1 after filling in the exchange's error. */
+/* A step gets a response with the status 200 and a JSON object. It returns -1 after filling in the
+ * exchange's error. */
 typedef int (*step_fn)(struct oidc_exchange *x, json_t *body);
 
 struct oidc_exchange {
@@ -126,7 +128,8 @@ static bool is_about_client(const char *code)
 	return strcmp(code, "invalid_client") == 0 || strcmp(code, "unauthorized_client") == 0;
 }
 
-/* Keeps the error of X in the status, because a refresh does not use the credentials. Returns -1. */
+/* Keeps the error of X in the status, because a refresh does not use the credentials. Returns
+ * -1. */
 static int blame_credentials(struct oidc_exchange *x)
 {
 	mem_set(&x->provider->credentials_problem, x->error.english);
@@ -141,7 +144,8 @@ static int check_response(struct oidc_exchange *x, const struct oidc_response *r
 	if (response->failure)
 		return oidc_fail(&x->error, OIDC_UNAVAILABLE,
 			"the request to %.200s failed: %.256s", response->url, response->failure);
-	/* Anybody can send an invalid code, so only a refusal of our own credentials is a problem of the provider. */
+	/* Anybody can send an invalid code, so only a refusal of our own credentials is a problem
+	 * of the provider. */
 	if (response->status / 100 == 4 && code && x->step == tokens_step) {
 		oidc_fail(&x->error, is_about_client(code) ? OIDC_UNAVAILABLE : OIDC_REFUSED,
 			"the token endpoint responded with the error '%.64s' (%.256s)", code,
@@ -433,7 +437,8 @@ static void refreshed_cb(void *arg, const json_t *claims UNUSED, const struct oi
 	timer_set(&p->refresh_timer, error ? OIDC_RETRY_MS : OIDC_REFRESH_MS);
 }
 
-/* Keys that the provider has withdrawn stop being accepted, and the status shows an outage before somebody needs to log in. */
+/* Keys that the provider has withdrawn stop being accepted, and the status shows an outage before
+ * somebody needs to log in. */
 static void refresh_cb(void *arg)
 {
 	struct oidc_provider *p = arg;

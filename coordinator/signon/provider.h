@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The OpenID provider: its discovery document and keys, and the exchange of an authorization code for the claims about a person.
- * Nothing here blocks, so a provider that is down delays neither the start nor an alert. Codes and tokens are never logged or stored.
+ * The OpenID provider: its discovery document and keys, and the exchange of an authorization code
+ * for the claims about a person. Nothing here blocks, so a provider that is down delays neither the
+ * start nor an alert. Codes and tokens are never logged or stored.
  */
 #ifndef QUORATE_SIGNON_PROVIDER_H
 #define QUORATE_SIGNON_PROVIDER_H
@@ -20,8 +21,8 @@ struct oidc_exchange;
 struct oidc_provider;
 
 /*
- * CONF is borrowed, and may lack an issuer. SECRET signs the tickets, and is shared by the coordinators of
- * a cluster; with NULL, a random one is used.
+ * CONF is borrowed, and may lack an issuer. SECRET signs the tickets, and is shared by the
+ * coordinators of a cluster; with NULL, a random one is used.
  */
 struct oidc_provider *oidc_provider_new(struct loop *loop, struct curl_loop *curl,
 	const struct sign_on_conf *conf, const char *secret);
@@ -42,23 +43,26 @@ char *oidc_authorization_url(
 	const struct oidc_provider *p, const struct ticket *ticket, const char *redirect_uri);
 
 /*
- * The end of an exchange. ERROR is NULL after a success. CLAIMS are those of the verified ID token, completed by the userinfo
- * endpoint. Both are borrowed. The catalog that was current at the start of the exchange is current again.
+ * The end of an exchange. ERROR is NULL after a success. CLAIMS are those of the verified ID token,
+ * completed by the userinfo endpoint. Both are borrowed. The catalog that was current at the start
+ * of the exchange is current again.
  */
 typedef void (*oidc_done_fn)(void *arg, const json_t *claims, const struct oidc_error *error);
 
-/* The authorization response that the browser has brought back from the provider. All fields are copied. */
+/* The authorization response that the browser has brought back from the provider. All fields are
+ * copied. */
 struct oidc_grant {
 	const char *code, *redirect_uri;
 	const char *issuer; /* the parameter iss (RFC 9207); NULL: there was none */
 	const struct ticket *ticket;
-	/* Gets the ARG of the exchange and the claims of the ID token. Missing groups are requested only if it returns true. */
+	/* Gets the ARG of the exchange and the claims of the ID token. Missing groups are requested
+	 * only if it returns true. */
 	bool (*needs_groups)(void *arg, const json_t *claims);
 };
 
 /*
- * Both functions start an exchange, or return NULL if OIDC_EXCHANGES_MAX are in progress. DONE is called
- * exactly once, never before they return. oidc_discover() yields no claims.
+ * Both functions start an exchange, or return NULL if OIDC_EXCHANGES_MAX are in progress. DONE is
+ * called exactly once, never before they return. oidc_discover() yields no claims.
  */
 struct oidc_exchange *oidc_discover(struct oidc_provider *p, oidc_done_fn done, void *arg);
 struct oidc_exchange *oidc_redeem(

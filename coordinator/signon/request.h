@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* One HTTPS request to the OpenID provider, whose response is a JSON object. Redirects are not followed. */
+/* One HTTPS request to the OpenID provider, whose response is a JSON object. Redirects are not
+ * followed. */
 #ifndef QUORATE_SIGNON_REQUEST_H
 #define QUORATE_SIGNON_REQUEST_H
 

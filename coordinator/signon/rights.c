@@ -25,8 +25,8 @@ struct grant {
 	struct registry *registry;
 	const struct sign_on_person *person;
 	const struct api_key *old; /* the person's key; NULL: there is none */
-	const struct sign_on_group
-		*row; /* NULL: no group matches, or `old` was created by an operator */
+	/* NULL: no group matches, or `old` was created by an operator. */
+	const struct sign_on_group *row;
 	char subject[2 * DIGEST_DIGITS + 1];
 	char name[NAME_MAX_BYTES + 1]; /* for the key of a group */
 	struct problems problems;
@@ -52,7 +52,8 @@ static bool is_readable(const char *name)
 	return name[strspn(name, " ")] && !name_has_invisible(name, why);
 }
 
-/* People may choose their display names, so a tag of the account keeps them from passing for one another: "Aiko Sato (3fa94c01)". */
+/* People may choose their display names, so a tag of the account keeps them from passing for one
+ * another: "Aiko Sato (3fa94c01)". */
 static void choose_name(struct grant *g, const char *claim)
 {
 	const char *user = g->person->user,
@@ -68,7 +69,8 @@ static void choose_name(struct grant *g, const char *claim)
 			(int)utf8_whole(user, strnlen(user, NAME_MAX_BYTES)), user);
 }
 
-/* Subjects are comparable within one issuer only: after a move to another provider, the next login binds the key anew. */
+/* Subjects are comparable within one issuer only: after a move to another provider, the next login
+ * binds the key anew. */
 static bool is_bound_to_other(const struct api_key *key, const char *subject)
 {
 	return key->subject && strncmp(key->subject, subject, DIGEST_DIGITS) == 0 &&
@@ -159,7 +161,8 @@ static int replace_key(struct grant *g)
 
 static enum rights_result refuse_stranger(struct grant *g, struct oidc_error *error)
 {
-	/* The person has left the group, so other browsers lose access now, too. If that fails, the key still expires. */
+	/* The person has left the group, so other browsers lose access now, too. If that fails, the
+	 * key still expires. */
 	if (g->old)
 		(void)!registry_remove(
 			g->registry, &key_type, &g->old->id, &g->problems, NULL, NULL);
@@ -182,7 +185,8 @@ static enum rights_result decide(
 	}
 	if (by_operator && text_same(g->old->subject, g->subject))
 		return RIGHTS_READY;
-	/* Unknown groups do not show that the person has left one, so the key and its sessions stay. */
+	/* Unknown groups do not show that the person has left one, so the key and its sessions
+	 * stay. */
 	if (!by_operator && conf->groups.n &&
 		claims_omit_groups(g->person->claims, conf->groups_claim)) {
 		oidc_fail(error, OIDC_NO_ACCESS,

@@ -3,10 +3,12 @@
  * From the claims about a person to the API key that has this person's rights:
  *
  *   1. a key that an operator created for the user (`quorate key add --user`)
- *   2. otherwise the first row of single_sign_on.groups that matches; the key for it is created or renewed here
+ *   2. otherwise the first row of single_sign_on.groups that matches; the key for it is created or
+ *      renewed here
  *   3. otherwise none
  *
- * The first login binds the key to the provider's subject, because names such as email addresses are reassigned.
+ * The first login binds the key to the provider's subject, because names such as email addresses
+ * are reassigned.
  */
 #ifndef QUORATE_SIGNON_RIGHTS_H
 #define QUORATE_SIGNON_RIGHTS_H
@@ -29,7 +31,8 @@ struct sign_on_person {
 	const json_t *claims;
 };
 
-/* Whether the rights of the person in CLAIMS depend on the groups. They do not if the person has a key from an operator. */
+/* Whether the rights of the person in CLAIMS depend on the groups. They do not if the person has a
+ * key from an operator. */
 bool rights_need_groups(
 	struct registry *registry, const struct sign_on_conf *conf, const json_t *claims);
 

@@ -42,7 +42,8 @@ static void sign(struct ticket *t, const char *secret)
 	snprintf(t->text + n, sizeof(t->text) - n, ".%s", signature);
 }
 
-/* Browsers read a backslash as a slash and drop tabs and line breaks, so "/\host" would be another site. */
+/* Browsers read a backslash as a slash and drop tabs and line breaks, so "/\host" would be another
+ * site. */
 bool ticket_accepts_page(const char *page)
 {
 	return sign_on_is_visible(page, "\\") && page[0] == '/' && page[1] != '/' &&

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Verifies an ID token (OpenID Connect Core 1.0, section 3.1.3.7), and reads who the person is from its claims. Pure: no clock and
- * no requests. Only RS256 and ES256 are accepted, and only with a key of the provider's set: keys and URLs in a token are ignored.
+ * Verifies an ID token (OpenID Connect Core 1.0, section 3.1.3.7), and reads who the person is from
+ * its claims. Pure: no clock and no requests. Only RS256 and ES256 are accepted, and only with a
+ * key of the provider's set: keys and URLs in a token are ignored.
  */
 #ifndef QUORATE_SIGNON_TOKEN_H
 #define QUORATE_SIGNON_TOKEN_H
@@ -28,15 +29,18 @@ enum token_verdict {
 	TOKEN_UNKNOWN_KEY /* invalid, but a newer set of keys may verify it */
 };
 
-/* If TOKEN is valid, *CLAIMS is a new reference to an object with a text "sub". Otherwise it is NULL, and ERROR says why. */
+/* If TOKEN is valid, *CLAIMS is a new reference to an object with a text "sub". Otherwise it is
+ * NULL, and ERROR says why. */
 MUST_CHECK enum token_verdict token_verify(const char *token, const struct token_rules *rules,
 	json_t **claims, struct oidc_error *error);
 
 /* ---- claims; USER_CLAIM names the one that identifies people */
 
-/* Whether CLAIMS lack something that the userinfo endpoint may have. GROUPS_CLAIM is NULL if groups do not matter. */
+/* Whether CLAIMS lack something that the userinfo endpoint may have. GROUPS_CLAIM is NULL if groups
+ * do not matter. */
 bool claims_are_incomplete(const json_t *claims, const char *user_claim, const char *groups_claim);
-/* Whether the provider says that it has left out the groups (OpenID Connect Core 1.0, section 5.6.2), which are then unknown. */
+/* Whether the provider says that it has left out the groups (OpenID Connect Core 1.0, section
+ * 5.6.2), which are then unknown. */
 bool claims_omit_groups(const json_t *claims, const char *groups_claim);
 /* Adds to CLAIMS what only USERINFO has. Returns -1 if USERINFO is about another subject. */
 MUST_CHECK int claims_merge(json_t *claims, json_t *userinfo, struct oidc_error *error);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Decides when subscribers get a mail. The announced state is committed with the mails, so a restart neither repeats nor loses news. */
+/* Decides when subscribers get a mail. The announced state is committed with the mails, so a
+ * restart neither repeats nor loses news. */
 #include "coordinator/statuspages/mailing.h"
 
 #include "coordinator/alerts/alerts.h"
@@ -42,7 +43,8 @@ static char *as_html(const char *text)
 	return buf_take(&out);
 }
 
-/* The frame is added at delivery, so the outbox does not store a logo for each subscriber. Mail programs keep only inline styles. */
+/* The frame is added at delivery, so the outbox does not store a logo for each subscriber. Mail
+ * programs keep only inline styles. */
 static void add_frame(const struct view *v, struct direct_recipient *to)
 {
 	const char *color = v->page->color ? v->page->color : "#ffffff";
@@ -190,8 +192,8 @@ static bool is_due(struct mailing *m)
 /* A bit for each component. */
 struct outages {
 	uint32_t lasting; /* its outage is long enough, alone or with those before it */
-	uint32_t
-		resuming; /* it may be between two outages of a crash loop, or fail some requests */
+	/* It may be between two outages of a crash loop, or fail some requests. */
+	uint32_t resuming;
 };
 
 /* Routes, mutes and acknowledgements concern only the team. */

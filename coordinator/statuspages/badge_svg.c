@@ -21,7 +21,8 @@ static int width_of(const char *text)
 	return width;
 }
 
-/* Like the page, the badge says by itself that it is old. LABEL may be a user's text, but VALUE is ours. */
+/* Like the page, the badge says by itself that it is old. LABEL may be a user's text, but VALUE is
+ * ours. */
 static void draw(struct buf *out, const struct view *v, const char *label, const char *value,
 	enum condition colour)
 {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Names and caches the badges of components. Other sites link to these names, so the rule for them must not change. */
+/* Names and caches the badges of components. Other sites link to these names, so the rule for them
+ * must not change. */
 #include "coordinator/statuspages/badges.h"
 
 #include "coordinator/statuspages/files.h"
@@ -25,7 +26,8 @@ struct stems {
 	int n_badges;
 };
 
-/* "europe-web-shop". A hash tells names apart that lose characters, such as C++ or Japanese ones. */
+/* "europe-web-shop". A hash tells names apart that lose characters, such as C++ or Japanese
+ * ones. */
 static void make_stem(const char *group, const char *component, char out[STEM_SIZE])
 {
 	char *name = group ? mem_printf("%s %s", group, component) : mem_strdup(component);

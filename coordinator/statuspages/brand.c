@@ -14,7 +14,8 @@ static double linear(unsigned long channel)
 	return c <= 0.04045 ? c / 12.92 : pow((c + 0.055) / 1.055, 2.4);
 }
 
-/* By the formula of WCAG 2, the better of black and white has a contrast of at least 4.58 on any color. */
+/* By the formula of WCAG 2, the better of black and white has a contrast of at least 4.58 on any
+ * color. */
 const char *brand_text_color(const char *background)
 {
 	unsigned long rgb = strtoul(background + 1, NULL, 16);

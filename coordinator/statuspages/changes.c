@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The rules for the settings of a page that need the configuration, and the change of its address. */
+/* The rules for the settings of a page that need the configuration, and the change of its
+ * address. */
 #include "coordinator/statuspages/internal.h"
 
 #include "coordinator/coordinator.h"
@@ -13,7 +14,8 @@
 
 #include <string.h>
 
-/* The host in the URL of the coordinator, or in one of its addresses, is for everything else that it has. */
+/* The host in the URL of the coordinator, or in one of its addresses, is for everything else that
+ * it has. */
 static bool is_own_host(const struct coordinator *c, const char *host)
 {
 	char own[URL_HOST_SIZE];

@@ -19,7 +19,8 @@
 
 /* ---- Atom */
 
-/* Something that the feed tells: a notice, an announced maintenance, or an outage of a component. */
+/* Something that the feed tells: a notice, an announced maintenance, or an outage of a
+ * component. */
 struct entry {
 	int64_t at_wall_ms; /* when it was last changed */
 	const struct status_notice *notice;
@@ -37,8 +38,8 @@ static int newest_first(const void *a, const void *b)
 }
 
 /*
- * An outage that went on when the ledgers were read lasts, unless the component works by now. One that has ended during
- * an incident of its component is resolved together with that incident.
+ * An outage that went on when the ledgers were read lasts, unless the component works by now. One
+ * that has ended during an incident of its component is resolved together with that incident.
  */
 static struct entry outage_entry(const struct view *v, size_t component, struct interval outage)
 {
@@ -197,7 +198,8 @@ static void put_outage(struct buf *out, const struct view *v, const struct entry
 	buf_clear(&how_long);
 }
 
-/* A notice that version 0.3 could have written links to the page, as it did there, and names its own file as related. NOTICE may be NULL. */
+/* A notice that version 0.3 could have written links to the page, as it did there, and names its
+ * own file as related. NOTICE may be NULL. */
 static void put_links(struct buf *out, const struct view *v, const struct status_notice *notice)
 {
 	bool released = !notice || !needs_html(notice);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Makes the files of status pages when somebody asks, and keeps them for all who ask soon afterwards. The present states are in memory,
- * so a file is made within a millisecond. The past has to be read from the ledgers, which is done once a minute at most; whoever comes
- * first waits for it, and everybody else gets the last one meanwhile.
+ * Makes the files of status pages when somebody asks, and keeps them for all who ask soon
+ * afterwards. The present states are in memory, so a file is made within a millisecond. The past
+ * has to be read from the ledgers, which is done once a minute at most; whoever comes first waits
+ * for it, and everybody else gets the last one meanwhile.
  */
 #include "coordinator/statuspages/files.h"
 
@@ -92,7 +93,8 @@ bool shown_refresh(struct shown *page)
 
 	if (!page->survey && age_ms > fresh_ms)
 		survey_start(page);
-	/* A page that is rarely visited would otherwise show the history as of the previous visit. */
+	/* A page that is rarely visited would otherwise show the history as of the previous
+	 * visit. */
 	return age_ms <= 2 * fresh_ms;
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The files of a status page, each written from a view. OUT is empty, and has room for STATUS_FILE_MAX_BYTES. */
+/* The files of a status page, each written from a view. OUT is empty, and has room for
+ * STATUS_FILE_MAX_BYTES. */
 #ifndef QUORATE_STATUSPAGES_FILES_H
 #define QUORATE_STATUSPAGES_FILES_H
 
@@ -7,7 +8,8 @@
 
 #define STATUS_HTML_MAX_BYTES 30000
 
-/* Without an inline style sheet, the page is never larger than STATUS_HTML_MAX_BYTES: what would make it larger is left out, the least important first. */
+/* Without an inline style sheet, the page is never larger than STATUS_HTML_MAX_BYTES: what would
+ * make it larger is left out, the least important first. */
 void status_html_write(struct buf *out, const struct view *v);
 void status_atom_write(struct buf *out, const struct view *v);
 void status_json_write(struct buf *out, const struct view *v);

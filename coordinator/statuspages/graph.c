@@ -33,7 +33,8 @@ static int64_t top_of(int64_t most_us)
 	return unit_us * (most_us <= unit_us ? 1 : most_us <= 2 * unit_us ? 2 : 5);
 }
 
-/* An hour without a successful check is a gap. Each part begins with a dot, so that a single hour is visible. */
+/* An hour without a successful check is a gap. Each part begins with a dot, so that a single hour
+ * is visible. */
 static void put_line(struct buf *out, const int64_t *us, int64_t top_us)
 {
 	for (int hour = 0; hour < STATUS_HOURS; hour++) {

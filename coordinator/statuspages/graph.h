@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The response time of a component as inline SVG. Its caption has the latest value, and its text alternative the range. */
+/* The response time of a component as inline SVG. Its caption has the latest value, and its text
+ * alternative the range. */
 #ifndef QUORATE_STATUSPAGES_GRAPH_H
 #define QUORATE_STATUSPAGES_GRAPH_H
 

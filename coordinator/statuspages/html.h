@@ -30,14 +30,16 @@ struct html_writer {
 /* One of the HTML files of a status page. */
 struct frame {
 	const char *title; /* plain text; the title of the status page follows it */
-	const char *
-		root; /* the URL of the status page as seen from this file: "" or "../"; NULL: it shows no state, and needs none */
+	/* The URL of the status page as seen from this file: "" or "../"; NULL: it shows no state,
+	 * and needs none. */
+	const char *root;
 };
 /* Adds everything up to the content of <main>. The view needs no past. */
 void frame_begin(struct html_writer *p, const struct frame *frame);
 /* Adds everything after it. */
 void frame_end(struct html_writer *p, const struct frame *frame);
-/* Adds a time with WORDS around it. If WRITE is words_time() or words_clock(), the script converts it to the visitor's time zone. */
+/* Adds a time with WORDS around it. If WRITE is words_time() or words_clock(), the script converts
+ * it to the visitor's time zone. */
 void html_time(struct html_writer *p, const char *words, int64_t wall_ms,
 	void (*write)(struct buf *out, const struct view *v, int64_t wall_ms));
 
@@ -54,7 +56,8 @@ void components_put(struct html_writer *p);
 void notices_put_open(struct html_writer *p);
 /* The recently resolved ones, below the components. */
 void notices_put_earlier(struct html_writer *p);
-/* Adds " · TITLE" for the first notices about COMPONENT from FROM_S to TO_S. It has no markup, so that it fits into an attribute. */
+/* Adds " · TITLE" for the first notices about COMPONENT from FROM_S to TO_S. It has no markup, so
+ * that it fits into an attribute. */
 void notices_put_titles(struct html_writer *p, size_t component, int64_t from_s, int64_t to_s);
 /* The file of NOTICE, and a part of the history. The view needs no past. */
 void notice_html_write(struct buf *out, const struct view *v, const struct status_notice *notice);

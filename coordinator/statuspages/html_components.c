@@ -96,7 +96,8 @@ static void put_outages(struct html_writer *p, size_t component, int64_t from_s,
 	}
 }
 
-/* "5 December: 15 min of outage · 14:00–14:15 · Orders fail"; it has no markup, so that it fits into an attribute. */
+/* "5 December: 15 min of outage · 14:00–14:15 · Orders fail"; it has no markup, so that it fits
+ * into an attribute. */
 static void put_day(struct html_writer *p, size_t component, size_t day)
 {
 	struct status_day d = view_day(p->v, component, day);
@@ -137,8 +138,9 @@ static size_t first_listed(const struct html_writer *p, size_t component)
 }
 
 /*
- * A bar shows its day when it is pointed at or touched; keyboards and screen readers have put_days(). Most bars are a bare <li>: the
- * style sheet counts the dates, and takes a bar for one without data before the first with the class "o", and for a good one after it.
+ * A bar shows its day when it is pointed at or touched; keyboards and screen readers have
+ * put_days(). Most bars are a bare <li>: the style sheet counts the dates, and takes a bar for one
+ * without data before the first with the class "o", and for a good one after it.
  */
 static void put_bars(struct html_writer *p, size_t component, const struct day *date)
 {

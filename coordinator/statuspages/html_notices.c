@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Incidents as HTML: on the main page, in a file of their own, and in the history. Their style is in assets/incidents.css. */
+/* Incidents as HTML: on the main page, in a file of their own, and in the history. Their style is
+ * in assets/incidents.css. */
 #include "coordinator/statuspages/html.h"
 
 #include "coordinator/calendar/recurrence.h"
@@ -26,7 +27,8 @@ static bool overlaps(const struct status_notice *notice, int64_t from_s, int64_t
 	       (notice->ended_wall_ms == UNSET || notice->ended_wall_ms / 1000 >= from_s);
 }
 
-/* A notice that names no components is taken to be about those that were down at its time, if the day's outages are still known. */
+/* A notice that names no components is taken to be about those that were down at its time, if the
+ * day's outages are still known. */
 static bool is_about(const struct view *v, const struct status_notice *notice, size_t component,
 	int64_t from_s, int64_t to_s)
 {
@@ -89,7 +91,8 @@ static void put_facts(struct html_writer *p, const struct status_notice *notice)
 	buf_clear(&text);
 }
 
-/* Begins the article of NOTICE. The heading of level 1 is that of its own file, and every other one links there. */
+/* Begins the article of NOTICE. The heading of level 1 is that of its own file, and every other one
+ * links there. */
 static void begin_notice(struct html_writer *p, const struct status_notice *notice, int level)
 {
 	const struct notice_words *w = notice_words_of(p->v);
@@ -107,7 +110,8 @@ static void begin_notice(struct html_writer *p, const struct status_notice *noti
 	markup_put(p->out, "</div>");
 }
 
-/* The start of TEXT, which the caller frees. It ends before a space or a character beyond ASCII, so that no URL is cut. */
+/* The start of TEXT, which the caller frees. It ends before a space or a character beyond ASCII, so
+ * that no URL is cut. */
 static char *excerpt(const char *text)
 {
 	int n = EXCERPT_MAX_BYTES;
@@ -141,7 +145,8 @@ static void put_update(
 	free(start);
 }
 
-/* Ends the article with the newest N updates, and with a link to the others. WHOLE: long ones are not shortened. */
+/* Ends the article with the newest N updates, and with a link to the others. WHOLE: long ones are
+ * not shortened. */
 static void end_notice(
 	struct html_writer *p, const struct status_notice *notice, size_t n, bool whole)
 {
@@ -182,7 +187,8 @@ void notices_put_open(struct html_writer *p)
 	markup_put(p->out, "%s", shown > 0 ? "</section>\n" : "");
 }
 
-/* On a page that would be too large, a resolved incident loses all its updates rather than all but the last. */
+/* On a page that would be too large, a resolved incident loses all its updates rather than all but
+ * the last. */
 void notices_put_earlier(struct html_writer *p)
 {
 	const struct notice_words *w = notice_words_of(p->v);

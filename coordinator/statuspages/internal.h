@@ -70,7 +70,8 @@ struct statuspages {
 struct shown *shown_of(struct statuspages *s, const struct status_page *page);
 
 /* ---- survey.c */
-/* Begins to read the ledgers of PAGE's monitors. At the end it has another past, and those who wait are called. */
+/* Begins to read the ledgers of PAGE's monitors. At the end it has another past, and those who wait
+ * are called. */
 void survey_start(struct shown *page);
 /* Gives it up; no harm if there is none. */
 void survey_leave(struct shown *page);
@@ -78,7 +79,8 @@ void survey_free(struct survey *g);
 void past_free(struct page_past *past); /* NULL: nothing happens */
 
 /* ---- files.c */
-/* Starts a survey if the past of PAGE is missing or old. Returns whether it has one that is recent enough to be shown. */
+/* Starts a survey if the past of PAGE is missing or old. Returns whether it has one that is recent
+ * enough to be shown. */
 bool shown_refresh(struct shown *page);
 /* Empties MADE for a new text, and completes it afterwards. */
 void made_begin(struct status_made *made);

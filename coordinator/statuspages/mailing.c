@@ -167,7 +167,8 @@ static void mailing_free(struct statuspages *s, struct mailing *m)
 	free(m);
 }
 
-/* Mails link to the page, so they would reveal a new private address to people from whom it is to be kept. */
+/* Mails link to the page, so they would reveal a new private address to people from whom it is to
+ * be kept. */
 bool subscriber_lacks_access(const struct subscriber *one, const struct status_page *page)
 {
 	return page && page->hidden && !text_same(one->access, page->address);
@@ -237,7 +238,8 @@ int mailings_open(struct statuspages *s)
 	if (store_each(store, STORE_SUBSCRIBER, load_subscriber, s) == -1 ||
 		store_each(store, STORE_MAILING, load_mailing, s) == -1)
 		return -1;
-	/* The last run may have ended between the commit of a page's change and that of its consequences. */
+	/* The last run may have ended between the commit of a page's change and that of its
+	 * consequences. */
 	HASH_ITER (hh, s->mailings->by_page, m, next)
 		mailing_sweep(s, m);
 	return 0;

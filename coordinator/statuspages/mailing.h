@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The subscribers of one page, and what was last announced to them. Internal to the status pages. */
+/* The subscribers of one page, and what was last announced to them. Internal to the status
+ * pages. */
 #ifndef QUORATE_STATUSPAGES_MAILING_H
 #define QUORATE_STATUSPAGES_MAILING_H
 
@@ -16,7 +17,9 @@ struct subscriber {
 	char *address;
 	uint64_t mailbox;                /* the same for all spellings that may reach one mailbox */
 	char token[2 * TOKEN_BYTES + 1]; /* SECRET */
-	char *access; /* SECRET: the private address of the page at which the person subscribed; NULL: it was public */
+	/* SECRET: the private address of the page at which the person subscribed; NULL: it was
+	 * public. */
+	char *access;
 	bool confirmed;
 	int64_t created_wall_ms;
 	struct subscriber *prev, *next;
@@ -62,7 +65,8 @@ void mailing_sweep(struct statuspages *s, struct mailing *m);
 /* The id for TOKEN. */
 struct id subscriber_id(const char *token);
 uint64_t subscriber_mailbox(const char *address);
-/* Whether ONE was not confirmed in time. It has no effect then, and waits for its deletion by the retention clock. */
+/* Whether ONE was not confirmed in time. It has no effect then, and waits for its deletion by the
+ * retention clock. */
 bool subscriber_has_expired(const struct subscriber *one);
 /* NULL: there is none, or it has expired. */
 struct subscriber *subscriber_find(struct statuspages *s, const struct id *id);
@@ -77,7 +81,8 @@ void announce_start(struct statuspages *s);
 /* Commits B, which it takes, with the mail that asks ONE to confirm. */
 void announce_confirmation(
 	struct statuspages *s, const struct subscriber *one, struct store_batch *b);
-/* Commits B, which it takes. ONE has just confirmed, and gets the recurring maintenances that were announced before. */
+/* Commits B, which it takes. ONE has just confirmed, and gets the recurring maintenances that were
+ * announced before. */
 void announce_series(struct statuspages *s, const struct subscriber *one, struct store_batch *b);
 
 #endif

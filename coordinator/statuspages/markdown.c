@@ -16,7 +16,8 @@
 #define PAREN_DEPTH_MAX 8 /* in a URL; it bounds how often a byte is scanned */
 #define DIGITS_MAX      9
 
-/* ---- the inside of a paragraph: a scan gives each byte a role, and then the bytes are written in order */
+/* ---- the inside of a paragraph: a scan gives each byte a role, and then the bytes are written in
+ * order */
 
 enum role {
 	ROLE_TEXT,
@@ -62,7 +63,8 @@ static bool is_punctuation(char c)
 	return (unsigned char)c < 0x80 && ispunct((unsigned char)c);
 }
 
-/* Whether the character that has the byte AT is punctuation, or a space beyond ASCII, in European or East Asian text. */
+/* Whether the character that has the byte AT is punctuation, or a space beyond ASCII, in European
+ * or East Asian text. */
 static bool is_boundary(const char *text, size_t at)
 {
 	static const uint32_t ranges[][2] = {{0xa0, 0xa1}, {0xa7, 0xa7}, {0xab, 0xab}, {0xb6, 0xb7},
@@ -82,7 +84,8 @@ static bool is_boundary(const char *text, size_t at)
 	return false;
 }
 
-/* Whether TEXT begins with a character that ends a bare URL: one beyond ASCII, unless its script has spaces between words. */
+/* Whether TEXT begins with a character that ends a bare URL: one beyond ASCII, unless its script
+ * has spaces between words. */
 static bool ends_bare_url(const char *text)
 {
 	uint32_t c;
@@ -109,7 +112,8 @@ static size_t scheme_length(const char *text, bool mail)
 	return mail && strncasecmp(text, "mailto:", 7) == 0 ? 7 : 0;
 }
 
-/* The length of the URL that TEXT begins with; 0: there is none. A BARE one ends where Japanese text follows without a space. */
+/* The length of the URL that TEXT begins with; 0: there is none. A BARE one ends where Japanese
+ * text follows without a space. */
 static size_t url_length(const char *text, bool bare)
 {
 	size_t scheme = scheme_length(text, !bare), n = scheme, depth = 0;
@@ -128,7 +132,8 @@ static size_t url_length(const char *text, bool bare)
 	return n > scheme ? n : 0;
 }
 
-/* Inside of the marks, only ASCII counts as punctuation, so that emphasis works beside Japanese brackets, where CommonMark needs spaces. */
+/* Inside of the marks, only ASCII counts as punctuation, so that emphasis works beside Japanese
+ * brackets, where CommonMark needs spaces. */
 static size_t scan_run(struct inlines *s, size_t at)
 {
 	const char *text = s->text;
@@ -173,7 +178,8 @@ static void emphasize(struct inlines *s, struct run *opener, struct run *closer)
 	closer->n -= n;
 }
 
-/* Pairs the runs after the first BOTTOM ones, and removes them ("process emphasis" in the appendix of CommonMark). */
+/* Pairs the runs after the first BOTTOM ones, and removes them ("process emphasis" in the appendix
+ * of CommonMark). */
 static void pair_runs(struct inlines *s, size_t bottom)
 {
 	size_t searched[2][2][3] = {0}, top = 0; /* no opener is at or below these runs */
@@ -216,7 +222,8 @@ static size_t scan_title(const char *text, struct cell *link)
 	return text[at] == stops[0] ? at + 1 + strspn(text + at + 1, " \t") : end;
 }
 
-/* Returns the number of bytes that the ] at AT ends. An image stays text, and so does a link without words, which nobody would see. */
+/* Returns the number of bytes that the ] at AT ends. An image stays text, and so does a link
+ * without words, which nobody would see. */
 static size_t scan_link_end(struct inlines *s, size_t at)
 {
 	const char *text = s->text;
@@ -338,7 +345,8 @@ static size_t put_cell(struct buf *out, const struct inlines *s, size_t at, bool
 	return c->url_bytes + (c->role == ROLE_ANGLE_URL ? 2 : 0);
 }
 
-/* Adds the scanned text without its syntax. The URL of a link follows its words, unless they are that URL. */
+/* Adds the scanned text without its syntax. The URL of a link follows its words, unless they are
+ * that URL. */
 static void put_without_syntax(struct buf *out, const struct inlines *s)
 {
 	for (size_t at = 0, link_at = 0; s->text[at]; at++) {
@@ -423,7 +431,8 @@ static struct marker read_marker(const char *line)
 		.length = spaces > 0 ? digits + 1 + spaces : 0};
 }
 
-/* The first paragraph of an item has no element, so that lists are compact without a style sheet. */
+/* The first paragraph of an item has no element, so that lists are compact without a style
+ * sheet. */
 static void end_paragraph(struct blocks *b)
 {
 	if (b->paragraph.size_bytes == 0)
@@ -443,7 +452,8 @@ static void end_lists(struct blocks *b, size_t depth)
 			b->out, "</li></%s>", b->list[b->depth - 1].first.number < 0 ? "ul" : "ol");
 }
 
-/* Begins an item inside of DEPTH lists. A number is kept unless it repeats the first one, as in a list of "1." only. */
+/* Begins an item inside of DEPTH lists. A number is kept unless it repeats the first one, as in a
+ * list of "1." only. */
 static void begin_item(struct blocks *b, size_t depth, const struct marker *m, size_t indent)
 {
 	struct level *list = &b->list[depth];
@@ -480,7 +490,8 @@ static void add_line(struct blocks *b, const char *line)
 		indent += *line == ' ' ? 1 : 4 - indent % 4;
 	while (depth < b->depth && b->list[depth].indent <= indent)
 		depth++;
-	/* A line such as "* * *" is no list, and neither is a sentence that goes on with "2026. ". */
+	/* A line such as "* * *" is no list, and neither is a sentence that goes on with "2026.
+	 * ". */
 	bool has_words = line[strspn(line, "-+* \t")] != '\0';
 	for (; has_words && depth < LIST_DEPTH_MAX; depth++) {
 		struct marker m = read_marker(line);

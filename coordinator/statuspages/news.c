@@ -84,7 +84,8 @@ int64_t news_wait_ms(const struct monitor *m, int64_t wake_after_ms)
 									   : m->alert.after_ms;
 }
 
-/* An outage lasts while the component is unknown, paused or in maintenance, and while an open incident names it. */
+/* An outage lasts while the component is unknown, paused or in maintenance, and while an open
+ * incident names it. */
 static void add_component(
 	struct news *news, const struct view *v, const struct view_component *c, bool was_down)
 {
@@ -278,7 +279,8 @@ static void follow_series(struct news *news, const struct view *v, json_t *serie
 	}
 }
 
-/* A window is news when it appears, or is moved or extended. That of a recurring maintenance announces the whole series. */
+/* A window is news when it appears, or is moved or extended. That of a recurring maintenance
+ * announces the whole series. */
 static void add_planned(
 	struct news *news, const struct view *v, const json_t *known, const json_t *series)
 {
@@ -304,7 +306,8 @@ static void add_planned(
 	}
 }
 
-/* A window that leaves the page before its start is cancelled, unless earlier ones may have taken its place. */
+/* A window that leaves the page before its start is cancelled, unless earlier ones may have taken
+ * its place. */
 static void add_cancelled(
 	struct news *news, const struct view *v, json_t *known, const json_t *series)
 {

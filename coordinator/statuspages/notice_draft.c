@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Proposes an incident for a monitor. Of the monitor, only its public state is read, so no internal name or error can get in. */
+/* Proposes an incident for a monitor. Of the monitor, only its public state is read, so no internal
+ * name or error can get in. */
 #include "coordinator/statuspages/notices.h"
 
 #include "coordinator/coordinator.h"
@@ -39,7 +40,8 @@ static json_t *fill(const char *format, const char *names, size_t max_bytes, con
 	return out;
 }
 
-/* The newest unresolved notice about one of COMPONENTS, or with TITLE. One without components may be about any of them. */
+/* The newest unresolved notice about one of COMPONENTS, or with TITLE. One without components may
+ * be about any of them. */
 static json_t *open_json(
 	const struct status_page *page, const struct strings *components, const char *title)
 {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Names and makes the files of incidents and of the history. The few that were requested last are kept for the next visitors. */
+/* Names and makes the files of incidents and of the history. The few that were requested last are
+ * kept for the next visitors. */
 #include "coordinator/statuspages/notices.h"
 
 #include "coordinator/statuspages/html.h"

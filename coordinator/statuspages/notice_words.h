@@ -14,7 +14,8 @@ struct notice_words {
 	const char *affected, *comma, *edited, *read_more;
 	const char *began, *lasted; /* formats with a time, and with a duration */
 	const char *all_updates;    /* a format with their number */
-	/* A proposed incident. `title` and `text` are formats with the components, and the others stand in for too many of them. */
+	/* A proposed incident. `title` and `text` are formats with the components, and the others
+	 * stand in for too many of them. */
 	const char *title[DRAFT_KIND_COUNT], *short_title[DRAFT_KIND_COUNT];
 	const char *text[DRAFT_KIND_COUNT], *several;
 };

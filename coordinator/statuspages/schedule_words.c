@@ -9,7 +9,8 @@
 /* The schedule is a part of a subject, so further days are omitted. */
 #define SCHEDULE_DAYS_BYTES 300
 
-/* The word for the part of a day's name that TEXT begins with: a weekday, or its position in the month. */
+/* The word for the part of a day's name that TEXT begins with: a weekday, or its position in the
+ * month. */
 static const char *day_part(const char *text, bool japanese)
 {
 	// clang-format off

@@ -12,7 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A private page is called NAME-ADDRESS. Whoever guesses learns nothing, not even that there is a page. */
+/* A private page is called NAME-ADDRESS. Whoever guesses learns nothing, not even that there is a
+ * page. */
 const struct status_page *statuspages_at(struct statuspages *s, const char *key)
 {
 	const struct status_page *page =

@@ -26,7 +26,8 @@
 
 /* ---- requests of visitors */
 
-/* Stricter than RFC 5322: '%' and '!' would let a mail server route the mail elsewhere, and a name without a dot is a local one. */
+/* Stricter than RFC 5322: '%' and '!' would let a mail server route the mail elsewhere, and a name
+ * without a dot is a local one. */
 static bool is_address(const char *text)
 {
 	size_t local = strspn(text, ALPHANUMERIC "._+-'=&"), n = strlen(text);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Subscriptions to status pages by email. Anybody may request one, so nothing that a visitor gets depends on who is subscribed, and
- * requests are limited by client, by page and by mailbox. Changes take effect in memory, and are stored with STORE_EVENTUALLY.
+ * Subscriptions to status pages by email. Anybody may request one, so nothing that a visitor gets
+ * depends on who is subscribed, and requests are limited by client, by page and by mailbox. Changes
+ * take effect in memory, and are stored with STORE_EVENTUALLY.
  */
 #ifndef QUORATE_STATUSPAGES_SUBSCRIBERS_H
 #define QUORATE_STATUSPAGES_SUBSCRIBERS_H
@@ -28,13 +29,15 @@ enum subscription_state {
 /* PAGE has an email channel. NETWORK identifies the client, see client_network(). */
 enum subscription_state subscription_request(struct statuspages *s, const struct status_page *page,
 	const char *address, const struct in6_addr *network);
-/* These three take the secret of a link in a mail. The first sets *PAGE, to NULL with SUBSCRIPTION_NONE. */
+/* These three take the secret of a link in a mail. The first sets *PAGE, to NULL with
+ * SUBSCRIPTION_NONE. */
 enum subscription_state subscription_find(
 	struct statuspages *s, const char *token, const struct status_page **page);
 enum subscription_state subscription_confirm(struct statuspages *s, const char *token);
 void subscription_cancel(struct statuspages *s, const char *token);
 
-/* The HTML for STATE, which the caller frees. JAPANESE counts only if PAGE is NULL. TOKEN is needed for the states with a button. */
+/* The HTML for STATE, which the caller frees. JAPANESE counts only if PAGE is NULL. TOKEN is needed
+ * for the states with a button. */
 char *subscription_page(struct statuspages *s, const struct status_page *page,
 	enum subscription_state state, const char *token, bool japanese);
 

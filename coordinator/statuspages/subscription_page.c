@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The small pages that follow the subscription form and the links in mails. None of them shows an address. */
+/* The small pages that follow the subscription form and the links in mails. None of them shows an
+ * address. */
 #include "coordinator/statuspages/subscribers.h"
 
 #include "coordinator/statuspages/html.h"

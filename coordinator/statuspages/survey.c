@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads the past of a status page: which monitors stand on it, and what their ledgers say of the last days. The monitors are looked
- * at one by one while the loop goes on, and their ledgers are read one after the other. A monitor counts for the time in which it was
- * part of a component, also if it has been changed or removed since. Graphs have whole hours only, which the store has as roll-ups.
+ * Reads the past of a status page: which monitors stand on it, and what their ledgers say of the
+ * last days. The monitors are looked at one by one while the loop goes on, and their ledgers are
+ * read one after the other. A monitor counts for the time in which it was part of a component, also
+ * if it has been changed or removed since. Graphs have whole hours only, which the store has as
+ * roll-ups.
  */
 #include "coordinator/statuspages/view.h"
 
@@ -36,8 +38,8 @@ struct survey {
 	size_t next_former;
 	struct former_monitor former; /* `last`, if that is a removed one */
 	struct times times[STATUS_COMPONENTS_MAX];
-	uint32_t hours
-		[STATUS_COMPONENTS_MAX]; /* a bit for each hour of a graph in which `last` counts */
+	/* A bit for each hour of a graph in which `last` counts. */
+	uint32_t hours[STATUS_COMPONENTS_MAX];
 	struct survey *prev, *next_survey;
 };
 
@@ -232,13 +234,15 @@ static bool read_history(struct survey *g)
 	return g->asking;
 }
 
-/* The duration of a job, or of a query to a domain registry, is nothing that a visitor waits for. */
+/* The duration of a job, or of a query to a domain registry, is nothing that a visitor waits
+ * for. */
 static bool has_response_time(const struct monitor *m)
 {
 	return !check_traits(m->type)->witnessed && !check_traits(m->type)->counts_days;
 }
 
-/* A monitor that was removed meanwhile comes again with the former ones. Time that is added twice counts once. */
+/* A monitor that was removed meanwhile comes again with the former ones. Time that is added twice
+ * counts once. */
 static void take_ledger(void *arg)
 {
 	struct survey *g = arg;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The past of a component of a status page, day by day, from the ledgers of its monitors. Pure. A component is out of order while one
- * of its monitors is, so two outages at the same time count once.
+ * The past of a component of a status page, day by day, from the ledgers of its monitors. Pure. A
+ * component is out of order while one of its monitors is, so two outages at the same time count
+ * once.
  */
 #ifndef QUORATE_STATUSPAGES_TIMES_H
 #define QUORATE_STATUSPAGES_TIMES_H
@@ -27,7 +28,8 @@ struct times {
 };
 /* Adds what the N resolved spans of one monitor say about the time from FROM_S on. */
 void times_add(struct times *t, const struct span *span, size_t n, int64_t from_s);
-/* To be called when all monitors are added: the intervals then stand in the order of time, and none touches the next one. */
+/* To be called when all monitors are added: the intervals then stand in the order of time, and none
+ * touches the next one. */
 void times_join(struct times *t);
 void times_clear(struct times *t);
 

@@ -42,7 +42,8 @@ static enum condition condition_of(
 	enum monitor_state state = verdicts_public_state(c->verdicts, id, since_wall_ms);
 	int64_t window_wall_ms;
 
-	/* Only an exclusion, which has an author and a reason, lets a maintenance replace an outage. */
+	/* Only an exclusion, which has an author and a reason, lets a maintenance replace an
+	 * outage. */
 	if (state == STATE_DOWN &&
 		verdicts_state(c->verdicts, id, &window_wall_ms) == STATE_MAINTENANCE &&
 		is_excluded(c->registry, &registry_monitor(c->registry, id)->m, clock_wall_ms())) {

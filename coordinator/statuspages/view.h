@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * What a status page says at one moment, as values. The files for visitors are written from a view, and so they say nothing that
- * customers may not know: no probe, no target, no name of a monitor or a person.
+ * What a status page says at one moment, as values. The files for visitors are written from a view,
+ * and so they say nothing that customers may not know: no probe, no target, no name of a monitor or
+ * a person.
  */
 #ifndef QUORATE_STATUSPAGES_VIEW_H
 #define QUORATE_STATUSPAGES_VIEW_H
@@ -21,7 +22,8 @@ struct view {
 	const char *title, *zone;
 	char *url; /* owned */
 	bool japanese;
-	bool standalone; /* the HTML has no files beside it: a preview, or a page about a subscription */
+	/* The HTML has no files beside it: a preview, or a page about a subscription. */
+	bool standalone;
 	int64_t now_wall_ms;
 	const struct page_past *past;
 	struct view_component {
@@ -43,10 +45,11 @@ struct view {
 		struct id id;              /* of the maintenance */
 		int64_t announced_wall_ms; /* since when this window may be shown */
 		uint32_t components;       /* a bit for each one that it affects */
-	} planned[PLANNED_MAX],
-		ended[PLANNED_MAX]; /* ended: the latest first, until the registry forgets them */
+		/* ended: the latest first, until the registry forgets them */
+	} planned[PLANNED_MAX], ended[PLANNED_MAX];
 	size_t n_planned, n_ended;
-	/* The announced recurring maintenances, however distant their next window is. The array is owned. */
+	/* The announced recurring maintenances, however distant their next window is. The array is
+	 * owned. */
 	const struct maintenance **series;
 	size_t n_series;
 };
@@ -65,7 +68,8 @@ enum condition view_group(const struct view *v, const char *group, bool *partly)
 bool view_has_incident(const struct view *v, size_t i, int64_t until_wall_ms);
 /* Whether an open incident names the component I, and no check finds anything wrong with it. */
 bool view_is_reported(const struct view *v, size_t i);
-/* Whether that is so for a component of GROUP, or with NULL of the page, and no check finds anything wrong with the others. */
+/* Whether that is so for a component of GROUP, or with NULL of the page, and no check finds
+ * anything wrong with the others. */
 bool view_has_reported(const struct view *v, const char *group);
 /* The time zone of PAGE. */
 const char *view_zone(struct statuspages *s, const struct status_page *page);
@@ -74,7 +78,8 @@ void view_clear(struct view *v);
 struct status_day view_day(const struct view *v, size_t component, size_t day);
 /* The length of that day; of today, until now. */
 int64_t view_day_length_s(const struct view *v, size_t day);
-/* For the last DAYS, the share of the observed time outside of maintenance without an outage, in 1/100 %, rounded down. -1: there is no such time. */
+/* For the last DAYS, the share of the observed time outside of maintenance without an outage, in
+ * 1/100 %, rounded down. -1: there is no such time. */
 int view_availability(const struct view *v, size_t component, size_t days);
 
 #endif

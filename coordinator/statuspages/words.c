@@ -148,7 +148,8 @@ static void add_names(struct buf *out, const struct view *v, size_t n, bool part
 				v->component[i].name);
 }
 
-/* People may know of a problem that no check sees. It matters more than a maintenance, but less than a measured outage. */
+/* People may know of a problem that no check sees. It matters more than a maintenance, but less
+ * than a measured outage. */
 const struct status_notice *words_headline_notice(const struct view *v)
 {
 	const struct status_notice *notice = v->page->notices.item;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* What status pages say, in English and Japanese. Sentences are built from values, not translated from English ones. */
+/* What status pages say, in English and Japanese. Sentences are built from values, not translated
+ * from English ones. */
 #ifndef QUORATE_STATUSPAGES_WORDS_H
 #define QUORATE_STATUSPAGES_WORDS_H
 
@@ -8,14 +9,14 @@
 struct words {
 	const char *language;
 	const char *condition[CONDITION_COUNT], *partly[CONDITION_COUNT];
-	const char *badge[CONDITION_COUNT],
-		*badge_partly[CONDITION_COUNT]; /* other sites rely on these words */
-	const char *since;                      /* a format with the time */
-	const char *as_of;                      /* the same */
-	const char *checked;                    /* a format with a number of places */
+	/* other sites rely on these words */
+	const char *badge[CONDITION_COUNT], *badge_partly[CONDITION_COUNT];
+	const char *since;   /* a format with the time */
+	const char *as_of;   /* the same */
+	const char *checked; /* a format with a number of places */
 	const char *old, *not_updated;
-	const char *zone,
-		*visitor_zone; /* formats with the page's time zone; the script replaces {} with the visitor's */
+	/* formats with the page's time zone; the script replaces {} with the visitor's */
+	const char *zone, *visitor_zone;
 	const char *planned, *in_progress, *upcoming, *past_maintenance, *completed, *services;
 	const char *reported; /* in place of the condition, see view_is_reported() */
 	const char *days_ago, *today;
@@ -25,8 +26,8 @@ struct words {
 	const char *legend_up, *legend_brief, *legend_down, *legend_maintenance, *legend_unknown,
 		*legend_nothing;
 	const char *no_past, *feed, *data, *made_by;
-	const char *outage_lasts,
-		*outage_ended;     /* titles in the feed, formats with the component */
+	/* titles in the feed, formats with the component */
+	const char *outage_lasts, *outage_ended;
 	const char *outage_unseen; /* the same, if no check has found the end */
 	const char *planned_title; /* in the feed, a format with the times */
 	const char *watched_work;  /* the headline if the others are not watched */
@@ -36,7 +37,8 @@ struct words {
 	const char *badge_failing; /* degraded by failed requests, not by slow ones */
 	const char *contact;
 	const char *subscribe, *subscribe_label, *back;
-	/* Formats for mails: with the component or notice, with the title of the page, and with a link. */
+	/* Formats for mails: with the component or notice, with the title of the page, and with a
+	 * link. */
 	const char *outage_in_part, *recovered, *updated, *resolved;
 	const char *series, *series_changed, *series_cancelled; /* formats with the schedule */
 	const char *series_next, *series_until;                 /* times follow them */

@@ -31,7 +31,8 @@ size_t backlog_limit(struct write_backlog *b, struct write_queue *queue)
 	b->size_bytes = queue->degraded ? measure(&queue->pending, true) : 0;
 	if (!queue->degraded)
 		b->left_bytes = 0;
-	/* Open alerts and unsent messages may exceed the limit by themselves. Another pass is useless until more has come. */
+	/* Open alerts and unsent messages may exceed the limit by themselves. Another pass is
+	 * useless until more has come. */
 	if (b->size_bytes <= b->limit_bytes || b->size_bytes <= b->left_bytes + b->limit_bytes / 4)
 		return 0;
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The limit of the state that waits in memory while commits fail. Beyond it, the batches are condensed (condense.h), which leaves
- * a gap in the history. A queue whose commits work has no limit, however long it is: its producers are paced instead.
- * A backlog belongs to the loop's thread.
+ * The limit of the state that waits in memory while commits fail. Beyond it, the batches are
+ * condensed (condense.h), which leaves a gap in the history. A queue whose commits work has no
+ * limit, however long it is: its producers are paced instead. A backlog belongs to the loop's
+ * thread.
  */
 #ifndef QUORATE_STORE_BACKLOG_H
 #define QUORATE_STORE_BACKLOG_H
@@ -28,9 +29,11 @@ struct write_backlog {
 	int64_t gap_ends_at_ms;
 };
 
-/* Measures QUEUE, and condenses it if it is beyond the limit. Returns how many operations were dropped. */
+/* Measures QUEUE, and condenses it if it is beyond the limit. Returns how many operations were
+ * dropped. */
 size_t backlog_limit(struct write_backlog *b, struct write_queue *queue);
-/* Updates the phase, and returns whether it has changed. *SENTENCE then describes it, and the caller frees it; it is NULL for BACKLOG_FINE. */
+/* Updates the phase, and returns whether it has changed. *SENTENCE then describes it, and the
+ * caller frees it; it is NULL for BACKLOG_FINE. */
 bool backlog_update_phase(struct write_backlog *b, int64_t now_ms, char **sentence);
 
 #endif

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* One pass notes what the batches do to each row, a second marks operations as dropped, and a third frees them. */
+/* One pass notes what the batches do to each row, a second marks operations as dropped, and a third
+ * frees them. */
 #include "coordinator/store/condense.h"
 
 #include "proto/alert_view.h"
@@ -194,8 +195,8 @@ static bool drops_alert(struct pass *p, struct op *op)
 {
 	const struct row *row = row_of(p, TABLE_ALERT, &op->u.alert.id);
 
-	op->u.alert.is_new =
-		row->is_new; /* the event that marks it as new may be dropped before the next call */
+	/* The event that marks it as new may be dropped before the next call. */
+	op->u.alert.is_new = row->is_new;
 	if (row->last != op)
 		return true;
 	bool ended = has_ended(p, &op->u.alert.id);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Drops operations from batches of state that wait, so that they need less memory. Committing what is left gives the same objects,
- * open alerts, audit log, and unsent and dead messages as committing all of them. Batches whose commit was attempted are not changed,
- * because PostgreSQL may have stored them. The callbacks of all batches must have been called.
+ * Drops operations from batches of state that wait, so that they need less memory. Committing what
+ * is left gives the same objects, open alerts, audit log, and unsent and dead messages as
+ * committing all of them. Batches whose commit was attempted are not changed, because PostgreSQL
+ * may have stored them. The callbacks of all batches must have been called.
  */
 #ifndef QUORATE_STORE_CONDENSE_H
 #define QUORATE_STORE_CONDENSE_H
@@ -10,11 +11,14 @@
 #include "coordinator/store/write_queue.h"
 
 enum condense_depth {
-	/* Drops writes that a later one replaces, messages that were sent, and events that no other message needs. Events about the
-	 * coordinator's own problems stay, because they mark the gap. */
+	/*
+	 * Drops writes that a later one replaces, messages that were sent, and events that no other
+	 * message needs. Events about the coordinator's own problems stay, because they mark the
+	 * gap.
+	 */
 	CONDENSE_EVENTS,
-	/* After that: drops alerts that both opened and closed meanwhile, and all states in the ledger of a monitor but the last.
-	 * The time of those states counts as not monitored. */
+	/* After that: drops alerts that both opened and closed meanwhile, and all states in the
+	 * ledger of a monitor but the last. The time of those states counts as not monitored. */
 	CONDENSE_ENDED
 };
 

@@ -6,8 +6,9 @@
 #include "coordinator/store/store.h"
 
 /*
- * Responds with the messages about ALERT, the oldest first: [{"channel", "type" (of its event), "created_wall_ms", "state" (an enum
- * message_state), "attempts" (failed ones), "last_error", "woke"}].
+ * Responds with the messages about ALERT, the oldest first: [{"channel", "type" (of its event),
+ * "created_wall_ms", "state" (an enum message_state), "attempts" (failed ones), "last_error",
+ * "woke"}].
  */
 void store_query_deliveries(
 	struct store *store, const struct id *alert, int limit, store_list_fn done, void *arg);

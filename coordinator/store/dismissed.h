@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Alerts that were closed by hand while their cause lasts. An empty object STORE_DISMISSED with the alert's id marks each of them. */
+/* Alerts that were closed by hand while their cause lasts. An empty object STORE_DISMISSED with the
+ * alert's id marks each of them. */
 #ifndef QUORATE_STORE_DISMISSED_H
 #define QUORATE_STORE_DISMISSED_H
 

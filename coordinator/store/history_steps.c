@@ -18,8 +18,8 @@ struct history_step {
 	/* Of the filter's measure. */
 	double least, most, sum;
 	int64_t measured;
-	uint32_t
-		days; /* for the usual times: a bit for each day on which the step has a response */
+	/* For the usual times: a bit for each day on which the step has a response. */
+	uint32_t days;
 	int64_t number; /* of the step, from 0 */
 	char *region;   /* the part of KEY after the number */
 	char key[];     /* the bytes of the number, and the region */
@@ -163,7 +163,8 @@ void history_add(struct history *h, const char *region, int64_t at_wall_s, const
 		rollup_merge(&step_of(h, PHASES_ROW, number)->rollup, r);
 }
 
-/* The usual times and reports need the first of six phases only, and read up to a thousand roll-ups for each monitor. */
+/* The usual times and reports need the first of six phases only, and read up to a thousand roll-ups
+ * for each monitor. */
 void history_add_stored(struct history *h, const char *region, int64_t at_wall_s,
 	const uint8_t *bytes, size_t size_bytes)
 {

@@ -11,7 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What was added to stored documents after 0.2.0. stored_documents_test fails for an addition without a row. */
+/* What was added to stored documents after 0.2.0. stored_documents_test fails for an addition
+ * without a row. */
 // clang-format off
 const struct stored_field stored_fields[] = {
 	{STORE_ORGANIZATION, "quotas.browser_checks", SINCE_0_2_1},
@@ -194,7 +195,8 @@ const struct stored_field stored_fields[] = {
 // clang-format on
 const size_t stored_fields_n = ARRAY_LEN(stored_fields);
 
-/* Whether the recipient NAME is ROTA.WAY. Names may contain dots, and an item with the whole name takes precedence. */
+/* Whether the recipient NAME is ROTA.WAY. Names may contain dots, and an item with the whole name
+ * takes precedence. */
 static bool is_way_of_rota(const json_t *receivers, const char *name)
 {
 	static const char *const lists[] = {"channels", "groups", "people", "rotas"};
@@ -245,7 +247,8 @@ enum min_version min_version_of(enum store_kind kind, const json_t *document)
 {
 	enum min_version version = SINCE_ANY;
 
-	/* An older version rejects every new monitor of an organization whose defaults have an unknown option. */
+	/* An older version rejects every new monitor of an organization whose defaults have an
+	 * unknown option. */
 	if (kind == STORE_ORGANIZATION)
 		version = min_version_of(STORE_MONITOR, json_object_get(document, "defaults"));
 	for (const struct stored_field *f = stored_fields; f < stored_fields + stored_fields_n; f++)
@@ -325,7 +328,8 @@ int min_version_of_store(const struct sql_reader *reader, int recorded)
 	return (int)scan.version;
 }
 
-/* Channels and senders are stored as they were given, and 0.5 rejects their key `customer` even if it is false. */
+/* Channels and senders are stored as they were given, and 0.5 rejects their key `customer` even if
+ * it is false. */
 static void scan_receivers(void *arg, const struct id *id, const json_t *document)
 {
 	static const char *const lists[] = {"channels", "senders"};
@@ -344,7 +348,8 @@ static void scan_receivers(void *arg, const struct id *id, const json_t *documen
 	json_decref(plain);
 }
 
-/* Only objects are scanned. Fields of alerts stay in the history, and some options up to 0.5.0 also shape the stored messages. */
+/* Only objects are scanned. Fields of alerts stay in the history, and some options up to 0.5.0 also
+ * shape the stored messages. */
 static int version_beyond_objects(void)
 {
 	int version = SINCE_0_5_0;

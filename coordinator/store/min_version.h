@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The oldest version that may use a store. A store raises it in the transaction that first writes something that an older version
- * would misread or drop, and only `rollback` lowers it. Until it rises, the previous release keeps working, as a rolling upgrade requires.
+ * The oldest version that may use a store. A store raises it in the transaction that first writes
+ * something that an older version would misread or drop, and only `rollback` lowers it. Until it
+ * rises, the previous release keeps working, as a rolling upgrade requires.
  */
 #ifndef QUORATE_STORE_MIN_VERSION_H
 #define QUORATE_STORE_MIN_VERSION_H
@@ -20,7 +21,8 @@ enum min_version {
 	SINCE_0_9_0 = 19,
 };
 
-/* The highest version that this program accepts, in any database: that of its newest field, or of its last step of state.db. */
+/* The highest version that this program accepts, in any database: that of its newest field, or of
+ * its last step of state.db. */
 int min_version_accepted(void); /* in sqlite/schema.c, which has the steps */
 
 /* Alerts have a table of their own, and so no kind of object. */
@@ -39,19 +41,22 @@ extern const size_t stored_fields_n;
 
 /* The oldest version that reads DOCUMENT correctly. */
 enum min_version min_version_of(enum store_kind kind, const json_t *document);
-/* The same for the JSON text of a document, which is parsed only if it may have one of the fields. */
+/* The same for the JSON text of a document, which is parsed only if it may have one of the
+ * fields. */
 enum min_version min_version_of_text(enum store_kind kind, const char *text);
 
 /*
- * The same for a store, whose RECORDED version can be too low: versions up to 0.3.0 recorded none, and 0.4.0 lacked some rows for
- * receivers and organizations. The result is at least RECORDED. -1: the documents cannot be read.
+ * The same for a store, whose RECORDED version can be too low: versions up to 0.3.0 recorded none,
+ * and 0.4.0 lacked some rows for receivers and organizations. The result is at least RECORDED. -1:
+ * the documents cannot be read.
  */
 struct sql_reader;
 int min_version_of_store(const struct sql_reader *reader, int recorded);
 
 /*
- * The version to which RECORDED can be lowered, because the documents that needed it are gone; -1: they cannot be read. It holds only
- * after the receivers that are appended to the array REWRITES (may be NULL) are stored: they have lost options that had no effect.
+ * The version to which RECORDED can be lowered, because the documents that needed it are gone; -1:
+ * they cannot be read. It holds only after the receivers that are appended to the array REWRITES
+ * (may be NULL) are stored: they have lost options that had no effect.
  */
 int min_version_lowest(const struct sql_reader *reader, int recorded, json_t *rewrites);
 

@@ -5,7 +5,8 @@
 
 #include "coordinator/store/store.h"
 
-/* The identity of a coordinator that shares its store with others: a random id for each run, and the number of its row. */
+/* The identity of a coordinator that shares its store with others: a random id for each run, and
+ * the number of its row. */
 struct store_run {
 	struct id boot;
 	int node;

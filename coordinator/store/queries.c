@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads state: for each kind of query, one function builds the statement and one converts a row. Filters that are not used are
- * left out of the SQL, so that the database chooses the right index. Every value is a parameter.
+ * Reads state: for each kind of query, one function builds the statement and one converts a row.
+ * Filters that are not used are left out of the SQL, so that the database chooses the right index.
+ * Every value is a parameter.
  */
 #include "coordinator/store/sql.h"
 
@@ -59,7 +60,8 @@ static int select_run(struct select *s, sql_row_fn fn)
 
 /* ---- statements. sql_query() appends the limit. */
 
-/* Adds the first condition of a statement. With a single organization, the index also provides the order. */
+/* Adds the first condition of a statement. With a single organization, the index also provides the
+ * order. */
 static void where_in_scope(struct select *s, const char *scope)
 {
 	ADD(s, " WHERE %s",
@@ -160,7 +162,8 @@ static void select_audit(struct select *s, const struct query *q)
 #define NOTIFIES_PERSON \
 	"strpos(document, " PERSON_WAY("$6", "email") ") + strpos(document, " PERSON_WAY("$6", "sms") ") + " \
 	"strpos(document, " PERSON_WAY("$6", "phone") ") > 0"
-/* An entry about receivers or a tested channel that has the text as a string ($7), as the start of one, or in a path. The caller decides what it means. */
+/* An entry about receivers or a tested channel that has the text as a string ($7), as the start of
+ * one, or in a path. The caller decides what it means. */
 #define RECEIVERS_HAVE_PERSON \
 	"(strpos(document, '\"what\":\"receivers\"') + strpos(document, '\"what\":\"channel\"') > 0 " \
 	"AND strpos(document, $7) + " \
@@ -203,7 +206,8 @@ static void select_ledgers(struct select *s, const struct query *q)
 	       "AND (to_wall_s IS NULL OR to_wall_s > $4) ORDER BY monitor, number");
 }
 
-/* CROSS JOIN makes SQLite begin with the alert's events. All states are listed so that the index message_state can be used. */
+/* CROSS JOIN makes SQLite begin with the alert's events. All states are listed so that the index
+ * message_state can be used. */
 static void select_deliveries(struct select *s, const struct query *q)
 {
 	ADD(s,

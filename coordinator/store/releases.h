@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Which stores each released coordinator reads, so that a newer one can check a downgrade in advance. */
+/* Which stores each released coordinator reads, so that a newer one can check a downgrade in
+ * advance. */
 #ifndef QUORATE_STORE_RELEASES_H
 #define QUORATE_STORE_RELEASES_H
 
@@ -19,7 +20,8 @@ struct release {
 extern const struct release releases[]; /* the oldest first */
 extern const size_t releases_n;
 
-/* VERSION may be written as a tag (v0.5.0), a package (0.5.0-1) or a later build (0.5.0+3.gabc1234). NULL: it is unknown. */
+/* VERSION may be written as a tag (v0.5.0), a package (0.5.0-1) or a later build
+ * (0.5.0+3.gabc1234). NULL: it is unknown. */
 const struct release *releases_find(const char *version);
 bool releases_can_read(const struct release *release, struct store_level demanded);
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Collects the results of a page of store_query_results(), the newest first. Private to the backends with packs. */
+/* Collects the results of a page of store_query_results(), the newest first. Private to the
+ * backends with packs. */
 #ifndef QUORATE_STORE_RESULT_PAGE_H
 #define QUORATE_STORE_RESULT_PAGE_H
 
@@ -22,7 +23,8 @@ struct result_page {
 void result_page_add(void *page, const struct packed_result *r);
 /* Sorts the results, and keeps the newest ones up to the limit. */
 void result_page_cut(struct result_page *page);
-/* Whether no result that started at TO_WALL_MS or earlier can belong to the page any more. Call it after result_page_cut(). */
+/* Whether no result that started at TO_WALL_MS or earlier can belong to the page any more. Call it
+ * after result_page_cut(). */
 bool result_page_is_full(const struct result_page *page, int64_t to_wall_ms);
 void result_page_clear(struct result_page *page);
 

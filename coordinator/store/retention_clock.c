@@ -6,7 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A merge delays deletion by the difference of the offsets. That matters less for old stretches, which only long retentions reach. */
+/* A merge delays deletion by the difference of the offsets. That matters less for old stretches,
+ * which only long retentions reach. */
 static double merge_cost(const struct retention_clock *c, int i)
 {
 	const struct retention_stretch *s = &c->stretch[i];
@@ -125,7 +126,8 @@ int64_t retention_clock_cutoff(const struct retention_clock *c, int64_t age_ms)
 			cutoff_wall_ms = min_i64(
 				cutoff_wall_ms, max_i64(since_ms, s->from_ms) + s->offset_ms);
 	}
-	/* An error of less than a step begins no stretch, so a timestamp may be too old by that much. An expiry is no such timestamp. */
+	/* An error of less than a step begins no stretch, so a timestamp may be too old by that
+	 * much. An expiry is no such timestamp. */
 	return max_i64(cutoff_wall_ms - (age_ms > 0 ? RETENTION_STEP_MS : 0), 0);
 }
 

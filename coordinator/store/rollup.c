@@ -132,11 +132,12 @@ int64_t rollup_quantile_us(const struct rollup *r, enum rollup_phase phase, int 
 }
 
 /*
- * ---- stored bytes: for each counter the distance of its key from the one before, and the number. Neighbouring buckets and small
- * numbers, which are the usual ones, take a few bits.
+ * ---- stored bytes: for each counter the distance of its key from the one before, and the number.
+ * Neighbouring buckets and small numbers, which are the usual ones, take a few bits.
  */
 
-/* A stored roll-up has a day at most, so a larger count is damage. Sums of such counts could overflow. */
+/* A stored roll-up has a day at most, so a larger count is damage. Sums of such counts could
+ * overflow. */
 #define STORED_COUNT_MAX INT64_C(0xffffffff)
 
 uint8_t *rollup_encode(const struct rollup *r, size_t *size_bytes)

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * A roll-up aggregates results: a count for each verdict and each reason, and a histogram for each phase
- * of the response time. It is a sorted list of counters, so two roll-ups are merged by addition. This
- * module does no I/O.
+ * A roll-up aggregates results: a count for each verdict and each reason, and a histogram for each
+ * phase of the response time. It is a sorted list of counters, so two roll-ups are merged by
+ * addition. This module does no I/O.
  *
- * The buckets of a histogram are fixed, eight for each doubling of the time. So the error of a quantile is
- * at most 1/16, even after any number of merges.
+ * The buckets of a histogram are fixed, eight for each doubling of the time. So the error of a
+ * quantile is at most 1/16, even after any number of merges.
  */
 #ifndef QUORATE_STORE_ROLLUP_H
 #define QUORATE_STORE_ROLLUP_H
@@ -50,7 +50,8 @@ struct rollup_facts {
 	int reason;                           /* the number of its code, from 1; 0: "ok" */
 	int64_t phase_us[ROLLUP_PHASE_COUNT]; /* -1: the check did not reach the phase */
 };
-/* Counts one result. The timings of a failed check do not represent the response time, and are skipped. */
+/* Counts one result. The timings of a failed check do not represent the response time, and are
+ * skipped. */
 void rollup_add(struct rollup *r, const struct rollup_facts *facts);
 void rollup_merge(struct rollup *into, const struct rollup *from);
 
@@ -68,17 +69,18 @@ int64_t rollup_bucket_us(int bucket);
 
 /* Serializes R for storage; the caller frees the bytes. */
 uint8_t *rollup_encode(const struct rollup *r, size_t *size_bytes);
-/* Adds the roll-up serialized in BYTES to R. Returns -1 if BYTES is malformed; R then contains a part of
- * it. If R is NULL, BYTES is only validated. */
+/* Adds the roll-up serialized in BYTES to R. Returns -1 if BYTES is malformed; R then contains a
+ * part of it. If R is NULL, BYTES is only validated. */
 MUST_CHECK int rollup_decode(struct rollup *r, const uint8_t *bytes, size_t size_bytes);
-/* Like rollup_decode(), but only for counters whose keys are smaller than KEY. The remaining bytes are not
- * read. */
+/* Like rollup_decode(), but only for counters whose keys are smaller than KEY. The remaining bytes
+ * are not read. */
 MUST_CHECK int rollup_decode_below(
 	struct rollup *r, const uint8_t *bytes, size_t size_bytes, uint32_t key);
 
 /* ---- rollup_result.c: the facts of a stored result */
 #define ROLLUP_REASON_SIZE 48
-/* Reads DOCUMENT, the JSON text of a result with VERDICT. REASON gets the code of its reason, "" for "ok"; its number is left 0. */
+/* Reads DOCUMENT, the JSON text of a result with VERDICT. REASON gets the code of its reason, ""
+ * for "ok"; its number is left 0. */
 void rollup_read_result(struct rollup_facts *out, char reason[ROLLUP_REASON_SIZE], int verdict,
 	const char *document);
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Extracts the values for a roll-up from a result's document. A missing or invalid time counts as a phase that was not reached. The coordinator has
- * written the document, so it is scanned and not validated: a JSON parser would take longer than all other work for a result.
+ * Extracts the values for a roll-up from a result's document. A missing or invalid time counts as a
+ * phase that was not reached. The coordinator has written the document, so it is scanned and not
+ * validated: a JSON parser would take longer than all other work for a result.
  */
 #include "coordinator/store/rollup.h"
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * The SQL of the state, written once for all backends: statements.c writes, queries.c reads. Results, retention and
- * transactions differ between the databases, and are left to each backend.
+ * The SQL of the state, written once for all backends: statements.c writes, queries.c reads.
+ * Results, retention and transactions differ between the databases, and are left to each backend.
  *
- * Statements are written for PostgreSQL, in the subset that SQLite understands after sqlite/state.c has translated
- * parameters and a few words. The parameters of a statement are $1 to $N without a gap.
+ * Statements are written for PostgreSQL, in the subset that SQLite understands after sqlite/state.c
+ * has translated parameters and a few words. The parameters of a statement are $1 to $N without a
+ * gap.
  */
 #ifndef QUORATE_STORE_SQL_H
 #define QUORATE_STORE_SQL_H
@@ -28,7 +29,8 @@ struct sql_value sql_int(int64_t number);
 struct sql_value sql_text(const char *text);
 struct sql_value sql_bytes(const void *bytes, size_t size_bytes);
 struct sql_value sql_id(const struct id *id);
-/* Each adds a parameter and returns its number: 1 for $1. sql_take_text() takes ownership of its text. */
+/* Each adds a parameter and returns its number: 1 for $1. sql_take_text() takes ownership of its
+ * text. */
 int sql_add_int(struct sql_args *a, int64_t number);
 int sql_add_text(struct sql_args *a, const char *text);
 int sql_take_text(struct sql_args *a, char *taken);
@@ -42,7 +44,8 @@ typedef void (*sql_row_fn)(void *arg, const void *row);
 struct sql_dialect {
 	/* The statements that statements.c leaves to the backend. */
 	const char *write[OP_KIND_COUNT][OP_STATEMENTS_MAX];
-	/* Conditions on $1: the organization is one of its lines; the case id equals it, ignoring case. */
+	/* Conditions on $1: the organization is one of its lines; the case id equals it, ignoring
+	 * case. */
 	const char *in_scope, *has_case_id;
 	const char *last_sequence; /* selects the number of the newest event */
 	bool plain_objects; /* an old schema has left documents of objects that are not encrypted */
@@ -58,7 +61,8 @@ struct sql_reader {
 	const struct sql_dialect *dialect;
 	void *backend;
 	const struct seal_key *key;
-	bool at_start; /* the caller is not the thread that reads state, and must not use its connection */
+	/* The caller is not the thread that reads state, and must not use its connection. */
+	bool at_start;
 };
 
 /* The text of a message. A message that is stored with "" has the document of its event. */
@@ -67,7 +71,8 @@ struct sql_reader {
 	"WHERE event.sequence = message.sequence), '') END"
 
 /* ---- statements.c */
-/* Statement number I of an operation; NULL: it has no more. All statements of an operation get the same parameters. */
+/* Statement number I of an operation; NULL: it has no more. All statements of an operation get the
+ * same parameters. */
 const char *sql_statement(const struct sql_dialect *dialect, enum op_kind kind, int i);
 /* Adds the parameters of OP to A. AFTER_EVENT: its batch has an event before it. */
 void sql_add_op(
@@ -76,7 +81,8 @@ void sql_add_op(
 /* ---- queries.c */
 /* Returns a new reference to the response to Q, which is about state; NULL: the query failed. */
 json_t *sql_query(const struct sql_reader *r, const struct query *q);
-/* Calls FN for the objects of KIND, or only for ID unless it is NULL. -1 also if a document cannot be decrypted. */
+/* Calls FN for the objects of KIND, or only for ID unless it is NULL. -1 also if a document cannot
+ * be decrypted. */
 int sql_each_object(const struct sql_reader *r, enum store_kind kind, const struct id *id,
 	document_fn fn, void *arg);
 int sql_each_open_alert(const struct sql_reader *r, document_fn fn, void *arg);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* One row for each operation that writes state: its statements, and the members of struct op that are their parameters. */
+/* One row for each operation that writes state: its statements, and the members of struct op that
+ * are their parameters. */
 #include "coordinator/store/sql.h"
 
 #include "proto/base/mem.h"
@@ -43,7 +44,8 @@ static const char of_backend[] = "";
 	"$3, $4), $5, $6), $7, $8) WHERE strpos(" column ", $1) + strpos(" column ", $3) + " \
 	"strpos(" column ", $5) + strpos(" column ", $7) > 0"
 
-/* The same for the channels of a person of receivers: as recipients, and as those whose link has acknowledged. */
+/* The same for the channels of a person of receivers: as recipients, and as those whose link has
+ * acknowledged. */
 #define WAY_LINK(name, way) "'\"' || " name "::text || '." way " (link)\"'"
 #define PAIR(form, way) ", " form("$1", way) ", " form("$2", way) ")"
 #define RENAME_WAYS(table, column) \
@@ -59,7 +61,8 @@ static const char of_backend[] = "";
 	PAIR(WAY_TROUBLE, "email") PAIR(WAY_TROUBLE, "sms") PAIR(WAY_TROUBLE, "phone") \
 	" WHERE strpos(" column ", '/' || $1::text || '.') > 0"
 
-/* The organization $1 in a document, and with its channels' prefix. Documents are written without blanks. */
+/* The organization $1 in a document, and with its channels' prefix. Documents are written without
+ * blanks. */
 #define OWNER(name) "'\"organization\":\"' || " name "::text || '\"'"
 #define CHANNEL(name) "'\"channel\":\"' || " name "::text || '/'"
 #define RENAMED "replace(document, " OWNER("$1") ", " OWNER("$3") ")"
@@ -148,7 +151,8 @@ static const struct {
 		 "WHERE strpos(channel, '/') > 0 AND substr(channel, strpos(channel, '/') + 1) "
 		 "IN ($1::text || '.email', $1::text || '.sms', $1::text || '.phone')"},
 		{TEXT(move.from), TEXT(move.to)}},
-	/* A message that is neither sent nor dead keeps its key, because the outbox still refers to it by that. */
+	/* A message that is neither sent nor dead keeps its key, because the outbox still refers to
+	 * it by that. */
 	[OP_PERSON_KEYS] = {
 		{"UPDATE message SET key = replace(key, $1::text, $2::text) WHERE state IN (1, 2) "
 		 "AND substr(key, strpos(key, '/')) IN ($1::text || 'email', $1::text || 'sms', $1::text || 'phone')"},

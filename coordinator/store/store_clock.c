@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The lock protects clock, read_at_ms, skipped_ms and stepped. All else belongs to the loop's thread. */
+/* The lock protects clock, read_at_ms, skipped_ms and stepped. All else belongs to the loop's
+ * thread. */
 #include "coordinator/store/store_clock.h"
 
 #include "proto/base/clock.h"
@@ -141,7 +142,8 @@ int store_clock_start(struct store_clock *c)
 		log_error("store.open error=\"the retention clock cannot be read\"");
 		return -1;
 	}
-	/* Only a new store, which has no API key yet and nothing to lose, trusts its first reading. */
+	/* Only a new store, which has no API key yet and nothing to lose, trusts its first
+	 * reading. */
 	if (stored.n == 0 && !used)
 		stored.offset_ms = clock_wall_ms();
 	pthread_mutex_lock(&c->lock);

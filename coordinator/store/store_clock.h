@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The retention clock (retention_clock.h) of an open store, on real time. All code that deletes by age takes its cutoff from here.
- * Until store_clock_start(), the clock is in memory only, and is set to the wall clock.
+ * The retention clock (retention_clock.h) of an open store, on real time. All code that deletes by
+ * age takes its cutoff from here. Until store_clock_start(), the clock is in memory only, and is
+ * set to the wall clock.
  */
 #ifndef QUORATE_STORE_STORE_CLOCK_H
 #define QUORATE_STORE_STORE_CLOCK_H
@@ -15,7 +16,8 @@ struct store_clock;
 
 struct store_clock *store_clock_of(const struct store *store);
 
-/* Reads the stored clock, and keeps it stored from now on. To be called before store_set_retention(). The call blocks. */
+/* Reads the stored clock, and keeps it stored from now on. To be called before
+ * store_set_retention(). The call blocks. */
 MUST_CHECK int store_clock_start(struct store_clock *c);
 /* Data with an earlier timestamp is older than AGE_MS. Any thread may call this. */
 int64_t store_clock_cutoff(struct store_clock *c, int64_t age_ms);
@@ -25,11 +27,13 @@ void store_clock_skip(struct store_clock *c, int64_t ms);
 
 /* ---- private to coordinator/store */
 
-/* The clock is an object of the store's own, so that backups and imports carry it. Its kind is none of those that callers have. */
+/* The clock is an object of the store's own, so that backups and imports carry it. Its kind is none
+ * of those that callers have. */
 #define STORE_CLOCK_KIND ((enum store_kind)255)
 
 struct store_clock *store_clock_new(struct store *store, struct loop *loop);
-/* Notes the wall clock, because data with its timestamps is about to be written. Any thread may call this. */
+/* Notes the wall clock, because data with its timestamps is about to be written. Any thread may
+ * call this. */
 void store_clock_observe(struct store_clock *c);
 /* Submits the clock for the last time. */
 void store_clock_stop(struct store_clock *c);

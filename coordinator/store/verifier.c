@@ -21,8 +21,8 @@
 struct verifier {
 	const struct backend_ops *ops;
 	void *backend;
-	int64_t due_at_ms,
-		suspect_at_ms; /* the next pass; the earliest time at which a failed query may start one */
+	/* The next pass; the earliest time at which a failed query may start one. */
+	int64_t due_at_ms, suspect_at_ms;
 	char damage[WHY_SIZE];
 	bool running, has_result;
 	pthread_t thread;
@@ -66,7 +66,8 @@ static void *run_pass(void *verifier)
 	return NULL;
 }
 
-/* A pass that could not read everything, because the server is unreachable for example, is no evidence that earlier damage is gone. */
+/* A pass that could not read everything, because the server is unreachable for example, is no
+ * evidence that earlier damage is gone. */
 static void end_pass(struct verifier *v)
 {
 	bool conclusive = v->rc == 0 || v->pass.damage[0];

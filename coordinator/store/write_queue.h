@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The batches that wait for a writer, in the order in which they came. Only one thread at a time uses a queue. */
+/* The batches that wait for a writer, in the order in which they came. Only one thread at a time
+ * uses a queue. */
 #ifndef QUORATE_STORE_WRITE_QUEUE_H
 #define QUORATE_STORE_WRITE_QUEUE_H
 

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * Commits batches in groups: all batches that have arrived while the disk was busy share one transaction. If it fails,
- * batches that may wait (STORE_EVENTUALLY) stay at the head of the queue, in their order, and are tried again every second.
- * The others are dropped. The queue is then degraded: no callback waits for the thread, until a commit succeeds in time.
+ * Commits batches in groups: all batches that have arrived while the disk was busy share one
+ * transaction. If it fails, batches that may wait (STORE_EVENTUALLY) stay at the head of the queue,
+ * in their order, and are tried again every second. The others are dropped. The queue is then
+ * degraded: no callback waits for the thread, until a commit succeeds in time.
  *
- * A disk that hangs reports no error, so the loop's thread degrades the queue if an iteration of this thread misses its deadline.
+ * A disk that hangs reports no error, so the loop's thread degrades the queue if an iteration of
+ * this thread misses its deadline.
  *
- * The lock protects queue, busy, busy_s, retention, has_retention, prune_at_ms, stop_at_ms and stopping, the list `group`, and
- * the callbacks of its batches. It is never held during a call of the backend. All else belongs to the thread.
+ * The lock protects queue, busy, busy_s, retention, has_retention, prune_at_ms, stop_at_ms and
+ * stopping, the list `group`, and the callbacks of its batches. It is never held during a call of
+ * the backend. All else belongs to the thread.
  */
 #include "coordinator/store/writer.h"
 
@@ -107,7 +110,8 @@ static void batch_reject(struct writer *w, struct store_batch *b)
 	batch_complete(w, b, b->error, "the store refused a batch: a repeated key");
 }
 
-/* The queue is degraded. B is added to it if it may wait, and is dropped otherwise. The caller holds the lock. */
+/* The queue is degraded. B is added to it if it may wait, and is dropped otherwise. The caller
+ * holds the lock. */
 static void keep_or_drop(struct writer *w, struct store_batch *b)
 {
 	if (b->mode != STORE_EVENTUALLY)
@@ -127,7 +131,8 @@ static void degrade(struct writer *w, const char *why, bool unreachable)
 	if (!w->queue.degraded)
 		report_health(w, why, unreachable);
 	w->queue.degraded = true;
-	/* A commit that hangs may still succeed, so a change in it cannot be reported as dropped. */
+	/* A commit that hangs may still succeed, so a change in it cannot be reported as
+	 * dropped. */
 	for (struct store_batch *b = w->group.first; b; b = b->next)
 		if (b->mode == STORE_EVENTUALLY || store_batch_is_empty(b))
 			batch_complete(w, b, STORE_DEGRADED, NULL);
@@ -143,12 +148,14 @@ static void on_committed(struct writer *w)
 	pthread_mutex_lock(&w->lock);
 	struct store_batch *first = w->group.first;
 	batches_init(&w->group);
-	/* A late commit is no recovery: a disk that stays slow would be announced again and again. */
+	/* A late commit is no recovery: a disk that stays slow would be announced again and
+	 * again. */
 	if (w->queue.degraded && w->busy_s < w->at.deadline_s) {
 		w->queue.degraded = false;
 		report_health(w, NULL, false);
 	}
-	/* The callbacks keep their order, although the loop's thread may degrade the queue at any time. */
+	/* The callbacks keep their order, although the loop's thread may degrade the queue at any
+	 * time. */
 	for (struct store_batch *b = first; b; b = b->next) {
 		atomic_fetch_sub(&w->queued, (long long)b->n_ops);
 		if (b->error == STORE_OK)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A writer is the thread that commits one queue of the store: state or results. Each queue has its own
- * thread, so that a disk that is busy with results delays no alert. The thread sends completions to the loop
- * through tell().
+ * A writer is the thread that commits one queue of the store: state or results. Each queue has its
+ * own thread, so that a disk that is busy with results delays no alert. The thread sends
+ * completions to the loop through tell().
  */
 #ifndef QUORATE_STORE_WRITER_H
 #define QUORATE_STORE_WRITER_H
@@ -26,20 +26,23 @@ struct writer_place {
 };
 struct writer *writer_start(const struct writer_place *place);
 void writer_submit(struct writer *w, struct store_batch *taken);
-/* Enforces the deadline, and the limit of BACKLOG unless that is NULL. Call it once a second. Returns
- * whether the queue is degraded. The deadline is counted in calls, so a frozen process is not mistaken for
- * a slow disk. */
+/*
+ * Enforces the deadline, and the limit of BACKLOG unless that is NULL. Call it once a second.
+ * Returns whether the queue is degraded. The deadline is counted in calls, so a frozen process is
+ * not mistaken for a slow disk.
+ */
 bool writer_watch(struct writer *w, struct write_backlog *backlog);
 void writer_set_retention(struct writer *w, const struct retention *keep);
 /* How many operations wait for their commit. */
 int64_t writer_queued(const struct writer *w);
 void writer_inject_fault(struct writer *w, int times);
-/* Asks the thread to commit the pending batches, until STOP_AT_MS at the latest, and then to exit. */
+/* Asks the thread to commit the pending batches, until STOP_AT_MS at the latest, and then to
+ * exit. */
 void writer_stop(struct writer *w, int64_t stop_at_ms);
 /* Joins the thread, and frees the writer and its uncommitted batches. */
 void writer_free(struct writer *w);
-/* Abandons a thread that hangs in the kernel, without waiting. Nothing is freed, because the thread may
- * still use it. */
+/* Abandons a thread that hangs in the kernel, without waiting. Nothing is freed, because the thread
+ * may still use it. */
 void writer_abandon(struct writer *w);
 
 /* Starts a thread with signals blocked, because the loop's thread handles them. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Explains the state of a monitor as JSON: the rule in words, the votes, and all that holds an alert back. Changes nothing. */
+/* Explains the state of a monitor as JSON: the rule in words, the votes, and all that holds an
+ * alert back. Changes nothing. */
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/shown_state.h"
 

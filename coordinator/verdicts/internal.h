@@ -63,7 +63,8 @@ struct watched_monitor {
 	int64_t seated_at_ms; /* when the voters or the monitor last changed */
 	bool by_name;         /* its checks need the probe's resolver */
 	bool has_vacancy;     /* even a probe that is not available could get a seat */
-	/* A voter, counted from 1, at the place that holds a quorum; 0: none does. Set by places.c. */
+	/* A voter, counted from 1, at the place that holds a quorum; 0: none does. Set by
+	 * places.c. */
 	uint8_t quorum_holder[PLACE_KIND_COUNT];
 	int browser_load; /* on each voter, see browser_load.h */
 
@@ -74,7 +75,8 @@ struct watched_monitor {
 	struct {
 		bool is_known;    /* the policy of some of these probes refuses the target */
 		uint32_t address; /* of the target at that time, as a hash; 0: not known */
-		int64_t since_ms; /* since when some voters refuse it, but not all; 0: they do not */
+		/* since when some voters refuse it, but not all; 0: they do not */
+		int64_t since_ms;
 	} refusal;
 	struct proofs proofs;
 
@@ -95,12 +97,14 @@ struct watched_monitor {
 		uint8_t state;
 		bool exists, held, blind, margin_0, margin_1, margin_more;
 	} counted_as;
-	/* No decisions before hold_until_ms. It follows from verdicts.hold_from_ms, as it was at held_from_ms. */
+	/* No decisions before hold_until_ms. It follows from verdicts.hold_from_ms, as it was at
+	 * held_from_ms. */
 	int64_t hold_until_ms, held_from_ms;
 
 	/* Actions of the watch: noted by carry_out.c. */
 	int64_t state_since_wall_ms;
-	int64_t restarted_wall_s; /* when the coordinator started; 0 after the first state, and for later monitors */
+	/* When the coordinator started; 0 after the first state, and for later monitors. */
+	int64_t restarted_wall_s;
 	int64_t denied_at_ms; /* when the budgets did not allow the last burst; 0: they did */
 	bool is_unjudged;     /* it is part of counted->unjudged */
 
@@ -134,16 +138,19 @@ struct watched_monitor {
 	int64_t maintained_until_wall_ms; /* valid while `maintained` */
 	int64_t excused_from_ms;       /* the same; a failure that was seen earlier is an outage */
 	int64_t excused_until_wall_ms; /* end of the last maintenance that was no outage; 0: none */
-	/* The watch began within a window at this time, and has not found the target up; 0: not so. */
+	/* The watch began within a window at this time, and has not found the target up; 0: not
+	 * so. */
 	int64_t joined_window_wall_s;
 	bool missed_windows; /* those that ended before the start have not been looked up yet */
-	/* In the verdicts' lists `maintained` and `unplaced`; `prev` is NULL outside of the list. */
+	/* In the verdicts' lists `maintained` and `unplaced`; `prev` is NULL outside of the
+	 * list. */
 	struct watched_monitor *maintained_prev, *maintained_next, *unplaced_prev, *unplaced_next;
 
 	/* What the ledger says about it: changed by ledger.c. */
 	enum ledger_state written;
 	bool written_case; /* with the case of its down alert */
-	/* No later knowledge changes what the ledger says before this time: then it was not watched, or in maintenance. */
+	/* No later knowledge changes what the ledger says before this time: then it was not
+	 * watched, or in maintenance. */
 	int64_t written_from_s;
 	struct backfill *backfill; /* of backfill.c; NULL: no buffered failure waits */
 
@@ -162,7 +169,8 @@ struct probe_record {
 	bool was_seated;            /* it has been a voter in this run; set by seating.c */
 	/* for checks beyond the schedule; taken by bursts.c */
 	struct budget budget[BUDGET_PURPOSE_COUNT];
-	int64_t announced_at_ms; /* when its capabilities or its policy last changed; 0: not in this run */
+	/* When its capabilities or its policy last changed; 0: not in this run. */
+	int64_t announced_at_ms;
 	bool in_mass_silence;               /* its silence is explained; set by mass_silence.c */
 	struct quarantine_case *quarantine; /* NULL: no evidence against it; see quarantine.c */
 	struct offline_period offline;
@@ -291,8 +299,8 @@ struct verdicts {
 
 /* The registered probe KEY, or the coordinator as a voter; NULL: it was removed. */
 const struct probe *verdicts_voter(const struct verdicts *v, uint32_t key);
-struct watched_monitor *verdicts_find(
-	const struct verdicts *v, const struct id *monitor); /* NULL: there is none */
+/* NULL: there is none. */
+struct watched_monitor *verdicts_find(const struct verdicts *v, const struct id *monitor);
 struct probe_record *verdicts_probe_record(const struct verdicts *v, uint32_t key);
 /* The vote in R, which has arrived at NOW_MS. */
 struct vote verdicts_vote_of(const struct result *r, int64_t now_ms);
@@ -308,9 +316,11 @@ void counts_update(struct watched_monitor *wd);
 void counts_remove_monitor(struct watched_monitor *wd);
 
 /* ---- walk.c */
-/* Starts to load the watch and evidence of WD. With many monitors they have left the cache, and are best loaded at once. */
+/* Starts to load the watch and evidence of WD. With many monitors they have left the cache, and are
+ * best loaded at once. */
 void walk_prefetch(const struct watched_monitor *wd);
-/* Soon calls VISIT for each monitor, and then DONE. If such a walk is under way, another one follows it. */
+/* Soon calls VISIT for each monitor, and then DONE. If such a walk is under way, another one
+ * follows it. */
 void walk_start(struct verdicts *v, enum walk_purpose purpose,
 	void (*visit)(struct watched_monitor *wd), void (*done)(struct verdicts *v));
 /* To be called before WD is removed. */
@@ -335,19 +345,23 @@ void carry_out_recheck(void *arg, const struct id *subject, int64_t at_ms);
 void carry_out_start_alert_review(struct verdicts *v);
 
 /* ---- state_since.c */
-/* WD has just changed to STATE. If that is its first state since the start, and the ledger has the same one before, corrects
- * state_since_wall_ms later, and the beginning or the end of its outage. */
+/*
+ * WD has just changed to STATE. If that is its first state since the start, and the ledger has the
+ * same one before, corrects state_since_wall_ms later, and the beginning or the end of its outage.
+ */
 void state_since_restore(struct watched_monitor *wd, enum monitor_state state);
 /* Frees the queries that the store, which is closed next, will not complete. */
 void state_since_stop(struct verdicts *v);
 
 /* ---- traces.c */
-/* To be called when an outage's alert has opened with VOTES (evidence_votes()), which are borrowed. */
+/* To be called when an outage's alert has opened with VOTES (evidence_votes()), which are
+ * borrowed. */
 void traces_ask(struct watched_monitor *wd, const json_t *votes);
 void traces_clear(struct verdicts *v);
 
 /* ---- pictures.c */
-/* An alert about the browser monitor of WD has opened with FACTS. Asks the probes that say down for a screenshot. */
+/* An alert about the browser monitor of WD has opened with FACTS. Asks the probes that say down for
+ * a screenshot. */
 void pictures_ask(struct watched_monitor *wd, const struct alert_facts *facts);
 void pictures_clear(struct verdicts *v);
 
@@ -383,13 +397,13 @@ struct burst_cost {
 };
 #define BURST_ALL_VOTERS UINT64_MAX
 _Static_assert(VOTERS_MAX <= 64, "each voter has a bit");
-/* Takes the checks from the budgets of the voters of WD and of its target. Returns false, and takes nothing, if a budget does not
- * have them. */
+/* Takes the checks from the budgets of the voters of WD and of its target. Returns false, and takes
+ * nothing, if a budget does not have them. */
 bool bursts_try_charge(struct watched_monitor *wd, const struct burst_cost *cost);
 /* The same for one check by the probe KEY, which is no voter. */
 bool bursts_try_charge_opinion(struct watched_monitor *wd, uint32_t key);
-/* Orders ROUNDS checks of VOTERS, a bit for each, if the pace and the budgets allow it, and returns whether they do. They are not paid
- * from the probes' budget for confirmations. */
+/* Orders ROUNDS checks of VOTERS, a bit for each, if the pace and the budgets allow it, and returns
+ * whether they do. They are not paid from the probes' budget for confirmations. */
 bool bursts_order_checks(struct watched_monitor *wd, uint64_t voters, int rounds, int64_t gap_ms);
 /* Drops full budgets; to be called about once a second. */
 void bursts_sweep(struct verdicts *v, int64_t now_ms);
@@ -417,8 +431,8 @@ void mass_silence_evaluate(struct verdicts *v, bool held, int64_t now_ms);
 bool mass_silence_is_subject(const struct id *subject);
 
 /* ---- unreachable.c */
-/* Unseats the voters of WD that lack the address family of its target, or whose policy refuses it, and lets them try again
- * later. To be called once a second. */
+/* Unseats the voters of WD that lack the address family of its target, or whose policy refuses it,
+ * and lets them try again later. To be called once a second. */
 void unreachable_update(struct watched_monitor *wd, int64_t now_ms);
 bool unreachable_has(const struct watched_monitor *wd, uint32_t key);
 
@@ -442,9 +456,12 @@ uint64_t quarantine_network_hash(const char *address);
  * the name again while the organization has monitors; otherwise it returns NULL. */
 uint64_t quarantine_organization_hash(const char *name);
 const char *quarantine_organization_name(const struct verdicts *v, uint64_t organization);
-/* Once a second: quarantine_reset_evidence() drops the evidence, and quarantine_add_evidence() adds that of each monitor to the open cases.
- * quarantine_open_cases() opens further cases; HELD: the time does not count. If it returns true, the evidence has to be collected
- * again, by quarantine_gather(). Then quarantine_evaluate() returns whether seats may change. */
+/*
+ * Once a second: quarantine_reset_evidence() drops the evidence, and quarantine_add_evidence() adds
+ * that of each monitor to the open cases. quarantine_open_cases() opens further cases; HELD: the
+ * time does not count. If it returns true, the evidence has to be collected again, by
+ * quarantine_gather(). Then quarantine_evaluate() returns whether seats may change.
+ */
 void quarantine_reset_evidence(struct verdicts *v);
 void quarantine_add_evidence(const struct watched_monitor *wd, const enum stance *stance);
 bool quarantine_open_cases(struct verdicts *v, bool held);
@@ -463,8 +480,8 @@ void quarantine_clear(struct probe_record *s);
 
 /* ---- quarantine_state.c */
 #define QUARANTINE_WORDS_SIZE 256
-/* Whether the votes of S do not count, at least for some organizations. quarantine_scope_text() says for
- * which ones, as the end of a sentence; "" without a quarantine. */
+/* Whether the votes of S do not count, at least for some organizations. quarantine_scope_text()
+ * says for which ones, as the end of a sentence; "" without a quarantine. */
 bool quarantine_is_active(const struct probe_record *s);
 void quarantine_scope_text(
 	const struct verdicts *v, const struct probe_record *s, char *text, size_t room);
@@ -483,7 +500,8 @@ void quarantine_delete_stored(const struct verdicts *v, const struct probe *prob
 /* Adds to VOTE what the silent voter V counts as while an alert is open: "crossed" (severities by
  * kind of alert), and "last_said". FATE is the fate of its vote. */
 void silent_votes_write(const struct watch_voter *v, enum fate fate, json_t *vote);
-/* Restores what the voters of WD said last from the VOTES of an alert that was open before the restart. */
+/* Restores what the voters of WD said last from the VOTES of an alert that was open before the
+ * restart. */
 void silent_votes_load(struct watched_monitor *wd, const json_t *votes);
 /* Writes a list of the regions whose voters are silent to TEXT. Returns their number. */
 int silent_votes_format_regions(
@@ -498,9 +516,11 @@ json_t *unjudged_voters_explain(const struct watched_monitor *wd);
 /* Before WD is evaluated: tells its watch whether a maintenance, or a parent, holds its alerts
  * back. */
 void maintenance_now_set_block(struct watched_monitor *wd, int64_t now_ms);
-/* Whether WD is in a maintenance that accounts for its state. An outage that began earlier stays one. */
+/* Whether WD is in a maintenance that accounts for its state. An outage that began earlier stays
+ * one. */
 bool maintenance_now_excuses_failures(const struct watched_monitor *wd);
-/* After WD is evaluated: recovers from the ledger whether its outage is older than its maintenance. */
+/* After WD is evaluated: recovers from the ledger whether its outage is older than its
+ * maintenance. */
 void maintenance_now_find_older_outage(struct watched_monitor *wd);
 /* Frees the queries that the store, which is closed next, will not complete. */
 void maintenance_now_stop(struct verdicts *v);
@@ -508,7 +528,8 @@ void maintenance_now_stop(struct verdicts *v);
 void maintenance_now_update(struct watched_monitor *wd, const struct monitor *m);
 /* To be called when a maintenance was added or removed, begins or ends. */
 void maintenance_now_changed(struct verdicts *v, const struct maintenance *mt);
-/* Before a failure counts after a restart: excuses the windows that ended before it, since buffered results reach back into them. */
+/* Before a failure counts after a restart: excuses the windows that ended before it, since buffered
+ * results reach back into them. */
 void maintenance_now_apply_past_windows(struct watched_monitor *wd);
 /* WD is about to be freed. */
 void maintenance_now_remove_monitor(struct watched_monitor *wd);
@@ -521,9 +542,11 @@ struct store_batch *ledger_batch(struct verdicts *v);
 /* The monitor is paused or disabled from now on; or it is removed, and no longer watched. */
 void ledger_record_paused(struct verdicts *v, const struct id *monitor);
 void ledger_record_unwatched(struct verdicts *v, const struct id *monitor);
-/* The second of the past instant AT_MS, or the end of the last sealed month, whose figures must not change. */
+/* The second of the past instant AT_MS, or the end of the last sealed month, whose figures must not
+ * change. */
 int64_t ledger_clamp_to_unsealed_s(struct verdicts *v, int64_t at_ms);
-/* Replaces the ledger of WD from FROM_S on by the N SPANS, which have no gaps. The last one is the present state. */
+/* Replaces the ledger of WD from FROM_S on by the N SPANS, which have no gaps. The last one is the
+ * present state. */
 void ledger_rewrite(struct watched_monitor *wd, const struct span *spans, size_t n, int64_t from_s);
 /* At the start: ends what the ledger had open when the last run ended. */
 void ledger_start(struct verdicts *v);
@@ -532,9 +555,11 @@ void ledger_tick(struct verdicts *v, int64_t now_ms);
 void ledger_stop(struct verdicts *v);
 
 /* ---- revised.c */
-/* To be called at the start and after each change of a monitor, before its watch gets the definition M. */
+/* To be called at the start and after each change of a monitor, before its watch gets the
+ * definition M. */
 void revised_record_edit(struct watched_monitor *wd, const struct monitor *m);
-/* To be called before the alert of KIND is resolved. Withdraws it if its end is due to a change of the monitor. */
+/* To be called before the alert of KIND is resolved. Withdraws it if its end is due to a change of
+ * the monitor. */
 void revised_withdraw_if_edited(struct watched_monitor *wd, enum alert_kind kind, int64_t now_ms);
 
 /* ---- forecasts.c */
@@ -551,22 +576,28 @@ size_t seating_candidates(const struct verdicts *v, const struct monitor *m,
  * itself has changed, so all voters are informed. */
 void seating_assign(struct watched_monitor *wd, const struct registered *entry, bool revised);
 
-/* The watch of WD has notes only while it needs them (core/watch.h). Whoever may write to them calls the first function before. */
+/* The watch of WD has notes only while it needs them (core/watch.h). Whoever may write to them
+ * calls the first function before. */
 void seating_acquire_notes(struct watched_monitor *wd);
 void seating_release_notes(struct watched_monitor *wd, int64_t now_ms);
 void seating_free_watch(struct watched_monitor *wd);
-/* Whether one of the probes LEAVING would keep its seat for lack of a replacement. *HAS_OTHERS: another probe would vote, and is not lost. */
+/* Whether one of the probes LEAVING would keep its seat for lack of a replacement. *HAS_OTHERS:
+ * another probe would vote, and is not lost. */
 bool seating_would_keep(
 	struct watched_monitor *wd, const uint32_t *leaving, size_t n_leaving, bool *has_others);
 
 /* ---- probe_health.c */
-/* Gathers facts about all probes in the next turns of the loop, judges them, and sets the timer session_rest. */
+/* Gathers facts about all probes in the next turns of the loop, judges them, and sets the timer
+ * session_rest. */
 void probe_health_evaluate_all(struct verdicts *v, int64_t now_ms);
 /* What an open alert about the probe KEY explains. */
 enum suspect probe_health_suspect_status(const struct verdicts *v, uint32_t key);
 enum exclusion probe_health_exclusion(const struct verdicts *v, uint32_t key);
-/* Soon tells all watches in which the probe votes whether it is a suspect, and whether its votes count.
- * probe_health_update_watch() tells one of them at once, for all marked probes; it returns whether any of them votes. */
+/*
+ * Soon tells all watches in which the probe votes whether it is a suspect, and whether its votes
+ * count. probe_health_update_watch() tells one of them at once, for all marked probes; it returns
+ * whether any of them votes.
+ */
 void probe_health_queue_watch_update(struct verdicts *v, uint32_t key);
 bool probe_health_update_watch(struct watched_monitor *wd);
 void probe_health_load(struct verdicts *v);
@@ -580,9 +611,11 @@ void evidence_clear(struct watched_monitor *wd, struct evidence *e);
 json_t *evidence_tally(const struct tally *t);
 struct failure_sum evidence_count_failures(
 	const struct watched_monitor *wd, int64_t now_ms, int64_t *period_ms);
-/* The votes of round NUMBER (0: the newest votes) with their fates. The newest votes replace a round that has become stale. */
+/* The votes of round NUMBER (0: the newest votes) with their fates. The newest votes replace a
+ * round that has become stale. */
 json_t *evidence_votes(const struct watched_monitor *wd, int64_t number, int64_t now_ms);
-/* The same for an alert, which only passes on what the checks found. That stays text, so only wire_tree() can write these votes. */
+/* The same for an alert, which only passes on what the checks found. That stays text, so only
+ * wire_tree() can write these votes. */
 json_t *evidence_votes_verbatim(const struct watched_monitor *wd, int64_t number, int64_t now_ms);
 /* Whether those votes are down because the target refuses every seat that has voted. */
 bool evidence_blocked(const struct watched_monitor *wd, int64_t number, int64_t now_ms);

@@ -3,8 +3,8 @@
  * Asks probes for traceroutes when an outage begins, and attaches the paths to its alert.
  *
  * If connections time out or find no way, up to two failing probes trace by TCP to the address at
- * which their check failed. If some probes reach the target, one of them traces by ICMP, and so does
- * a failing one unless TCP is used. A missing response times out. No decision depends on the
+ * which their check failed. If some probes reach the target, one of them traces by ICMP, and so
+ * does a failing one unless TCP is used. A missing response times out. No decision depends on the
  * result, and it causes no event.
  */
 #include "coordinator/verdicts/internal.h"
@@ -295,7 +295,8 @@ static bool read_failed_address(const struct watched_monitor *wd, int i, struct 
 	return out->port > 0 && address_family_of(out->host) != FAMILY_AUTO;
 }
 
-/* Lists the voters that can trace by TCP, with those that already do so first. Returns their number. */
+/* Lists the voters that can trace by TCP, with those that already do so first. Returns their
+ * number. */
 static int list_tcp_candidates(
 	const struct watched_monitor *wd, const json_t *votes, struct destination out[VOTERS_MAX])
 {

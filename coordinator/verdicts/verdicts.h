@@ -19,8 +19,8 @@ struct coordinator;
 /* COORDINATOR is borrowed, and must have its store, registry and alerts already. */
 MUST_CHECK struct verdicts *verdicts_new(struct coordinator *coordinator);
 void verdicts_free(struct verdicts *v);
-/* The operations that the verdicts need from the connected probes. The fleet sets these functions before
- * verdicts_start(), so that the verdicts do not depend on it. */
+/* The operations that the verdicts need from the connected probes. The fleet sets these functions
+ * before verdicts_start(), so that the verdicts do not depend on it. */
 struct verdicts_hooks {
 	void (*assign)(void *arg, uint32_t probe_key, const struct id *monitor, int seat,
 		int n_seats, int64_t early_in_ms);
@@ -43,7 +43,8 @@ struct verdicts_hooks {
 	void *arg;
 };
 void verdicts_set_hooks(struct verdicts *v, const struct verdicts_hooks *hooks);
-/* Assigns the voters of all monitors to seats, restores open alerts, and begins the startup pause. */
+/* Assigns the voters of all monitors to seats, restores open alerts, and begins the startup
+ * pause. */
 void verdicts_start(struct verdicts *v);
 
 /* ---- from the fleet */
@@ -62,15 +63,19 @@ enum vote_outcome verdicts_handle_result(struct verdicts *v, const struct probe 
 /* Takes the RESULT of a sample (core/sampling.h). */
 void verdicts_handle_sample(
 	struct verdicts *v, const struct probe *probe, const struct result *result);
-/* Takes a RESULT about no registered monitor. It counts only if PROBE was asked for it as a second opinion. */
+/* Takes a RESULT about no registered monitor. It counts only if PROBE was asked for it as a second
+ * opinion. */
 void verdicts_handle_second_opinion(
 	struct verdicts *v, const struct probe *probe, const struct result *result);
-/* Like verdicts_handle_result(), for the coordinator's own observation of a monitor that no probe checks. */
+/* Like verdicts_handle_result(), for the coordinator's own observation of a monitor that no probe
+ * checks. */
 void verdicts_handle_local_result(
 	struct verdicts *v, const struct result *result, const char *text);
-/* The coordinator as the probe of such results: it has a name and a region, and is not registered. */
+/* The coordinator as the probe of such results: it has a name and a region, and is not
+ * registered. */
 extern const struct probe verdicts_local_probe;
-/* Whether the coordinator itself may have lost its network: most probes fell silent at the same time. */
+/* Whether the coordinator itself may have lost its network: most probes fell silent at the same
+ * time. */
 bool verdicts_most_probes_are_silent(const struct verdicts *v);
 /* A check of PROBE takes longer than usual for its target. */
 void verdicts_handle_slow_check(
@@ -101,9 +106,11 @@ enum monitor_state verdicts_state(
 	struct verdicts *v, const struct id *monitor, int64_t *since_wall_ms);
 /* Whether a partial outage makes MONITOR degraded. */
 bool verdicts_is_partial(const struct verdicts *v, const struct id *monitor);
-/* Like verdicts_state(), but as visitors of the target experience it. DEGRADED: the target is slow,
- * loses packets or has a partial outage; with other warnings it is UP. DOWN includes an outage that is older than the current
- * maintenance. */
+/*
+ * Like verdicts_state(), but as visitors of the target experience it. DEGRADED: the target is slow,
+ * loses packets or has a partial outage; with other warnings it is UP. DOWN includes an outage that
+ * is older than the current maintenance.
+ */
 enum monitor_state verdicts_public_state(
 	struct verdicts *v, const struct id *monitor, int64_t *since_wall_ms);
 /* Describes the maintenance that MONITOR is in now, as a new reference: {"id", "from", "until",
@@ -131,26 +138,27 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor);
 json_t *verdicts_results(struct verdicts *v, const struct id *monitor);
 /* Brings the members "regions" and "changes" up to date in ALERT, a copy of an open alert. */
 void verdicts_update_diagnosis(struct verdicts *v, json_t *alert);
-/* verdicts_each_result() calls FN with each result of verdicts_results(), and is many times faster. All
- * pointers are borrowed. */
+/* verdicts_each_result() calls FN with each result of verdicts_results(), and is many times faster.
+ * All pointers are borrowed. */
 typedef void (*voter_result_fn)(
 	void *arg, const char *probe, const char *region, const struct result *result);
 void verdicts_each_result(
 	struct verdicts *v, const struct id *monitor, voter_result_fn fn, void *arg);
 
-/* Receives each future ledger entry: MONITOR (NULL: every monitor) is in STATE from FROM_S on, which
- * overrides earlier entries for that time. */
+/* Receives each future ledger entry: MONITOR (NULL: every monitor) is in STATE from FROM_S on,
+ * which overrides earlier entries for that time. */
 typedef void (*ledger_fn)(
 	void *arg, const struct id *monitor, int64_t from_s, enum ledger_state state);
 void verdicts_set_ledger_listener(struct verdicts *v, ledger_fn fn, void *arg);
 /* Writes the ledger entries that were passed to FN, and then calls DONE. */
 void verdicts_flush_ledger(struct verdicts *v, store_done_fn done, void *arg);
 
-/* Whether the quorum has found MONITOR down since FROM_MS, see db_outage_confirms_down(). If not, all voters check
- * at once, but at most every few seconds. */
+/* Whether the quorum has found MONITOR down since FROM_MS, see db_outage_confirms_down(). If not,
+ * all voters check at once, but at most every few seconds. */
 bool verdicts_confirm_down(struct verdicts *v, const struct id *monitor, int64_t from_ms);
 
-/* The last time (monotonic clock) at which monitors were judged and the store responded afterwards. */
+/* The last time (monotonic clock) at which monitors were judged and the store responded
+ * afterwards. */
 int64_t verdicts_last_progress_at_ms(const struct verdicts *v);
 
 struct verdict_counts {

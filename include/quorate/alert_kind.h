@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The kinds of alerts: the only table of their properties. The enum, the names, the lists in messages and the
- * dashboard's list (through openapi.json) are derived from it. CONTRIBUTING.md has the recipe for a new kind.
+ * The kinds of alerts: the only table of their properties. The enum, the names, the lists in
+ * messages and the dashboard's list (through openapi.json) are derived from it. CONTRIBUTING.md has
+ * the recipe for a new kind.
  */
 #ifndef QUORATE_ALERT_KIND_H
 #define QUORATE_ALERT_KIND_H
@@ -15,7 +16,8 @@ enum alert_relation {
 	RELATION_NONE,   /* it has a cause of its own, which needs attention in any case */
 	RELATION_OUTAGE, /* it is the outage */
 	RELATION_PART,   /* it shows a part of an outage, so its end during one is no recovery */
-	RELATION_SYMPTOM, /* it is about a responding target, so its end during an outage means nothing */
+	/* It is about a responding target, so its end during an outage means nothing. */
+	RELATION_SYMPTOM,
 };
 
 /*
@@ -45,8 +47,8 @@ struct alert_traits {
 
 // clang-format off
 #define SYMPTOM_ .relation = RELATION_SYMPTOM, .yields = true
-/* X(enum, name, its struct alert_traits); FIRST is X of the first row, for lists with separators. THRESHOLD_x maps to
- * ALERT_SLOW + x, so those rows stay together and in that order. */
+/* X(enum, name, its struct alert_traits); FIRST is X of the first row, for lists with separators.
+ * THRESHOLD_x maps to ALERT_SLOW + x, so those rows stay together and in that order. */
 #define ALERT_KIND_ROWS(FIRST, X) \
 	FIRST(DOWN, "down", .counts_down = true, .outage = true, .relation = RELATION_OUTAGE) \
 	X(SLOW, "slow", .crosses_limit = true, SYMPTOM_) \

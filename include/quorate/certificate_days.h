@@ -22,8 +22,11 @@ static inline bool certificate_days_are_default(const struct expect *e)
 	       t->counts_as != COUNTS_AS_DOWN && !e->certificate_days_stated;
 }
 
-/* The days that are left when the renewal of a certificate is due. ACME clients renew it with a
- * third of its lifetime left. Cloudflare renews those of 14 and 30 days with only 3 and 7 days left. */
+/*
+ * The days that are left when the renewal of a certificate is due. ACME clients renew it with a
+ * third of its lifetime left. Cloudflare renews those of 14 and 30 days with only 3 and 7 days
+ * left.
+ */
 static inline double certificate_renewal_days(int64_t lifetime_s)
 {
 	const double days = (double)lifetime_s / 86400;

@@ -20,8 +20,9 @@ enum target_form {
 	TARGET_HOST,      /* a host name or an address */
 	TARGET_HOST_PORT, /* host:port; the port is optional if the type has a default */
 	TARGET_URL,       /* http:// or https://, so the check sends a request with a method */
-	TARGET_NAME,     /* a name to query; the host that is contacted is request.server, if any */
-	TARGET_SCHEDULE, /* when reports are due: a cron expression, a calendar event, or an interval */
+	TARGET_NAME, /* a name to query; the host that is contacted is request.server, if any */
+	/* When reports are due: a cron expression, a calendar event, or an interval. */
+	TARGET_SCHEDULE,
 	TARGET_PROGRAM /* the name of a program on the probes; it checks request.host, if any */
 };
 
@@ -33,7 +34,8 @@ enum tls_use {
 	TLS_ALWAYS
 };
 
-/* The metrics that a type's results have in addition to the common ones (coordinator/api/metrics/scrape.c). */
+/* The metrics that a type's results have in addition to the common ones
+ * (coordinator/api/metrics/scrape.c). */
 enum metrics_group {
 	METRICS_COMMON,
 	METRICS_HTTP,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The value that the seats of a monitor compare (expect.same): a version, DNS answers, a certificate. */
+/* The value that the seats of a monitor compare (expect.same): a version, DNS answers, a
+ * certificate. */
 #ifndef QUORATE_SEEN_H
 #define QUORATE_SEEN_H
 

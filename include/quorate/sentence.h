@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: MIT
 /*
- * The English sentences whose figures appear in short and in Japanese messages. Probes send a finding as a sentence, and alerts store
- * it so. Its producer prints a format of this file, and the coordinator reads the values back with the same format. When you reword a
- * released sentence, keep the former wording as a ROW.
+ * The English sentences whose figures appear in short and in Japanese messages. Probes send a
+ * finding as a sentence, and alerts store it so. Its producer prints a format of this file, and the
+ * coordinator reads the values back with the same format. When you reword a released sentence, keep
+ * the former wording as a ROW.
  *
- * NAMED(X, format, …) defines the format SAY_X. ROW(format, …) is a sentence that is printed in parts, or not by this version.
- * The first row that matches applies. Each conversion is a value; adjacent ones, such as "%s%s" or "%f%%", are one value.
+ * NAMED(X, format, …) defines the format SAY_X. ROW(format, …) is a sentence that is printed in
+ * parts, or not by this version. The first row that matches applies. Each conversion is a value;
+ * adjacent ones, such as "%s%s" or "%f%%", are one value.
  *
  *   .ja                    the facts in Japanese
- *   SHORT(code, en, ja)    a few words for an SMS, a call or a subject, if the reason's code begins with CODE
+ *   SHORT(code, en, ja)    a few words for an SMS, a call or a subject, if the reason's code
+ *                          begins with CODE
  *
- * In these forms, $1 is the first value as it is, @1 its translation, and #1 a duration or a date in English words.
+ * In these forms, $1 is the first value as it is, @1 its translation, and #1 a duration or a date
+ * in English words.
  */
 #ifndef QUORATE_SENTENCE_H
 #define QUORATE_SENTENCE_H
@@ -52,7 +56,7 @@
 #define SAY_QUARANTINED  "; its votes do not count"
 
 #define SENTENCES(NAMED, ROW) \
-	/* These come first, since their values are a target's text, in which another sentence could occur. */ \
+	/* These come first, since they quote a target, whose text may contain a sentence. */ \
 	ROW(SAY_UNFOLLOWED "%s \"%s\"", .ja = "\"$3\"、応答はステータスコード $1 のリダイレクトで、追跡していません") \
 	ROW(SAY_UNFOLLOWED "%s", .ja = "応答はステータスコード $1 のリダイレクトで、追跡していません", \
 		SHORT("content.", "wrong content, redirect $1 not followed", "本文が不一致、リダイレクト$1は未追跡")) \

@@ -38,7 +38,8 @@ struct trace_hop {
 
 struct trace {
 	struct id id; /* of the request */
-	char *address; /* the destination; NULL: the host has no address that the probe may contact */
+	/* The destination; NULL: the host has no address that the probe may contact. */
+	char *address;
 	bool reached; /* the host itself responded, and is the last hop */
 	/* A list of struct trace_hop, the nearest first. Hops after the last response are
 	 * omitted. */

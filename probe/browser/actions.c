@@ -11,11 +11,12 @@
 
 #include <stdlib.h>
 
-/* After these times a page counts as loaded, although an advertisement or a long poll is still in flight. */
+/* After these times a page counts as loaded, although an advertisement or a long poll is still in
+ * flight. */
 #define LOAD_MS  15000
 #define QUIET_MS 2000
-/* A page without any request is given up after this time and this many attempts. The attempts keep a busy
- * machine from giving up too early. */
+/* A page without any request is given up after this time and this many attempts. The attempts keep
+ * a busy machine from giving up too early. */
 #define IDLE_MS       10000
 #define IDLE_ATTEMPTS 30
 /* The element of an optional step has this time to appear on a page that has loaded. */
@@ -30,13 +31,15 @@ struct action_run {
 	int64_t deadline_at_ms;
 	size_t actions_left; /* including the current one */
 	int64_t extra_us; /* the part of the present action that is not the page's response time */
-	int64_t spare_ms; /* what is left for the waits before steps; the rest of the timeout belongs to the steps */
+	/* what is left for the waits before steps; the rest of the timeout belongs to the steps */
+	int64_t spare_ms;
 	bool is_measured;
 	bool sends_headers;
 	char *url; /* of the page, or of the one that is being opened */
 };
 
-/* Records the current failure. It becomes the outcome unless a later attempt succeeds. Returns false. */
+/* Records the current failure. It becomes the outcome unless a later attempt succeeds. Returns
+ * false. */
 static PRINTF_LIKE(3, 4) bool record_failure(
 	struct action_run *p, enum browser_end end, const char *format, ...)
 {
@@ -103,7 +106,8 @@ static bool follow_downgrade(struct action_run *p)
 	return is_open;
 }
 
-/* A challenge with a status below 400 is not final, because its script may solve it and load the page. */
+/* A challenge with a status below 400 is not final, because its script may solve it and load the
+ * page. */
 static bool document_is_good(struct action_run *p)
 {
 	const struct browser_request *document = &p->page->requests.document;
@@ -170,8 +174,8 @@ static bool is_conclusive(const struct action_run *p, const struct browser_actio
 	return p->actions_left == 1 && expects_presence(a) && a->not_contains.n == 0;
 }
 
-/* Whether the visit can end on a page that still loads: the site's part is done, and shows what is expected. An earlier action
- * waits, because the next click may need a script from another host. */
+/* Whether the visit can end on a page that still loads: the site's part is done, and shows what is
+ * expected. An earlier action waits, because the next click may need a script from another host. */
 static bool can_end_early(struct action_run *p, const struct browser_action *a)
 {
 	bool can = is_conclusive(p, a) && try_expectations(p, a);
@@ -201,7 +205,8 @@ static bool wait_for_load(struct action_run *p, const struct browser_action *fin
 		working_at_ms = site_works ? now_ms : working_at_ms;
 		bool is_quiet =
 			requests->events == events && requests_in_flight(requests, false) == 0;
-		/* A page whose parser still waits for the site itself is incomplete, unless the monitor expects specific content. */
+		/* A page whose parser still waits for the site itself is incomplete, unless the
+		 * monitor expects specific content. */
 		bool is_usable = ready >= PARSED ||
 				 (ready == PARSING &&
 					 (!site_works || final == NULL || expects_presence(final)));
@@ -224,7 +229,8 @@ static bool load(struct action_run *p, const struct browser_action *final)
 	       (!was_blocked || (wait_for_load(p, final) && document_is_good(p)));
 }
 
-/* The deadline of a wait of at most LIMIT_MS that may time out. It gets at most one of SHARES equal parts of the time left. */
+/* The deadline of a wait of at most LIMIT_MS that may time out. It gets at most one of SHARES equal
+ * parts of the time left. */
 static int64_t wait_deadline_ms(const struct action_run *p, int64_t limit_ms, size_t shares)
 {
 	int64_t now_ms = clock_now_ms(),
@@ -256,7 +262,8 @@ static bool wait_for(struct action_run *p, attempt_fn attempt, const void *what)
 
 /* ---- attempts */
 
-/* Whether a method of page.js has succeeded for the element NAME. Takes ownership of its result TAKE. */
+/* Whether a method of page.js has succeeded for the element NAME. Takes ownership of its result
+ * TAKE. */
 static bool check_element_result(
 	struct action_run *p, enum browser_end end, const char *name, json_t *take)
 {
@@ -310,8 +317,11 @@ static bool try_expectations(struct action_run *p, const void *what)
 	return holds && try_painted(p, a);
 }
 
-/* Waits until the page's own requests have ended, or UNTIL_MS, because a long poll never ends. The expectations of KEPT, which
- * may be NULL, must hold at the end too. The time since they last began to hold is not part of the response time. */
+/*
+ * Waits until the page's own requests have ended, or UNTIL_MS, because a long poll never ends. The
+ * expectations of KEPT, which may be NULL, must hold at the end too. The time since they last began
+ * to hold is not part of the response time.
+ */
 static bool await_requests(
 	struct action_run *p, const struct browser_action *kept, int64_t until_ms)
 {
@@ -345,7 +355,11 @@ static bool prepare_for_step(struct action_run *p, const struct browser_action *
 	return is_ready;
 }
 
-/* An unwanted text is absent from every page at first, and a placeholder may give way to a blank page. So both are checked again after the page's requests. An expected text alone may disappear again, as a confirmation does. */
+/*
+ * An unwanted text is absent from every page at first, and a placeholder may give way to a blank
+ * page. So both are checked again after the page's requests. An expected text alone may disappear
+ * again, as a confirmation does.
+ */
 static bool meet_expectations(struct action_run *p, const struct browser_action *a)
 {
 	if (!wait_for(p, try_expectations, a))
@@ -386,7 +400,8 @@ static bool try_fill(struct action_run *p, const void *what)
 			json_pack("[ssb]", field->selector, field->value, field->is_secret)));
 }
 
-/* Measures the first page as late as possible, because a script may paint it long after it has loaded. */
+/* Measures the first page as late as possible, because a script may paint it long after it has
+ * loaded. */
 static void measure(struct action_run *p)
 {
 	if (!p->is_measured)
@@ -470,7 +485,8 @@ static bool is_valid_selector(struct action_run *p, const char *selector)
 	return p->out->end != BROWSER_END_SELECTOR;
 }
 
-/* A mistake in the monitor is found before the target is contacted, so that it never counts as an outage. */
+/* A mistake in the monitor is found before the target is contacted, so that it never counts as an
+ * outage. */
 static bool selectors_are_valid(struct action_run *p)
 {
 	const struct browser_action *a = p->order->actions.item;

@@ -202,10 +202,12 @@ static json_t *arguments(int proxy_port, const char *extension)
 {
 	static const char *const fixed[] = {"--headless", "--window-size=1280,860",
 		"--hide-scrollbars", "--disable-gpu", "--disable-dev-shm-usage",
-		/* A desktop has a larger screen than the default of 800x600, and a mouse: a fine pointer (4) that can hover (2). */
+		/* A desktop has a larger screen than the default of 800x600, and a mouse: a fine
+		 * pointer (4) that can hover (2). */
 		"--screen-info={1920x1080}",
 		"--blink-settings=primaryPointerType=4,availablePointerTypes=4,primaryHoverType=2,availableHoverTypes=2",
-		/* No DevTools port. Loopback goes through the proxy, too, so no page reaches the driver. */
+		/* No DevTools port. Loopback goes through the proxy, too, so no page reaches the
+		 * driver. */
 		"--remote-debugging-pipe", "--proxy-bypass-list=<-loopback>",
 		/* Without a network these could only fail, after a delay. */
 		"--disable-quic", "--webrtc-ip-handling-policy=disable_non_proxied_udp",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * ChromeDriver: its process, and a WebDriver session with one Chromium. Commands block, and belong to one
- * thread. The port is fixed, because the network namespace is this program's own.
+ * ChromeDriver: its process, and a WebDriver session with one Chromium. Commands block, and belong
+ * to one thread. The port is fixed, because the network namespace is this program's own.
  */
 #ifndef QUORATE_PROBE_BROWSER_DRIVER_H
 #define QUORATE_PROBE_BROWSER_DRIVER_H
@@ -22,8 +22,8 @@ void driver_free(struct driver *d);
 
 /* Sets the deadline at which commands without a response fail. */
 void driver_set_deadline(struct driver *d, int64_t at_ms);
-/* Starts the browser, with the SOCKS5 proxy at PROXY_PORT, and the one extension in the directory EXTENSION unless that is
- * NULL. Returns its version, borrowed; or NULL. */
+/* Starts the browser, with the SOCKS5 proxy at PROXY_PORT, and the one extension in the directory
+ * EXTENSION unless that is NULL. Returns its version, borrowed; or NULL. */
 const char *driver_open(struct driver *d, int proxy_port, bool verify, const char *extension);
 
 /* These send a command, take ownership of their last argument, and return the value of the

@@ -60,7 +60,8 @@ void headers_extension_free(char *directory)
 
 enum priority { PRIORITY_HEADERS = 1, PRIORITY_NO_HEADERS, PRIORITY_BLOCK };
 
-/* Takes ownership of ACTION and CONDITION. Without a list of types, a rule would not apply to the main frame. */
+/* Takes ownership of ACTION and CONDITION. Without a list of types, a rule would not apply to the
+ * main frame. */
 static void add_rule(json_t *rules, enum priority priority, json_t *action, json_t *condition)
 {
 	json_object_set_new(condition, "resourceTypes",
@@ -72,7 +73,8 @@ static void add_rule(json_t *rules, enum priority priority, json_t *action, json
 			       (int)priority, "action", action, "condition", condition));
 }
 
-/* Sends the headers to the URLs that begin with PREFIX and END, and to the WebSockets there. PREFIX begins with "http". */
+/* Sends the headers to the URLs that begin with PREFIX and END, and to the WebSockets there. PREFIX
+ * begins with "http". */
 static void add_destination(json_t *rules, json_t *action, const char *prefix, char end)
 {
 	add_rule(rules, PRIORITY_HEADERS, json_incref(action),
@@ -113,7 +115,8 @@ static json_t *rules_of(const struct browser_order *order)
 			add_host(rules, action, "http", order->credential_hosts.item[i]);
 	}
 	json_decref(action);
-	/* The login in https://named.example:x@other.example/ only looks like a host and its port. */
+	/* The login in https://named.example:x@other.example/ only looks like a host and its
+	 * port. */
 	add_rule(rules, PRIORITY_NO_HEADERS, json_pack("{ss}", "type", "allow"),
 		json_pack("{ss}", "regexFilter", "^[a-z]+://[^/]*@"));
 	/* A plain target needs plain requests, so there the redirect itself is blocked. */
@@ -134,7 +137,8 @@ static bool open_page(struct driver *d, const char *url)
 	return is_open;
 }
 
-/* Replaces all rules with TAKE. The first attempts may come before the extension has been loaded. */
+/* Replaces all rules with TAKE. The first attempts may come before the extension has been
+ * loaded. */
 static int set_rules(struct driver *d, json_t *take)
 {
 	char *rules = dump_json(take, JSON_COMPACT);

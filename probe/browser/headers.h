@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * Adds the headers of an order to the requests that may have them: the rule of credentials_may_go(), as rules of Chromium's
- * declarativeNetRequest API. Chromium applies those to each hop of each request, also of frames and workers. The DevTools
- * protocol can only add a header to all requests, unless its client receives events, and ChromeDriver passes none on.
+ * Adds the headers of an order to the requests that may have them: the rule of
+ * credentials_may_go(), as rules of Chromium's declarativeNetRequest API. Chromium applies those to
+ * each hop of each request, also of frames and workers. The DevTools protocol can only add a header
+ * to all requests, unless its client receives events, and ChromeDriver passes none on.
  *
- * Only an extension can use that API, so an empty one is loaded. The rules stay in the browser's memory.
+ * Only an extension can use that API, so an empty one is loaded. The rules stay in the browser's
+ * memory.
  *
- * Rules cannot depend on the hops before. So they block a downgrade, after which no header may be sent.
+ * Rules cannot depend on the hops before. So they block a downgrade, after which no header may be
+ * sent.
  */
 #ifndef QUORATE_PROBE_BROWSER_HEADERS_H
 #define QUORATE_PROBE_BROWSER_HEADERS_H

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * quorate-browser: runs one browser check for a probe. systemd starts it for each connection to its socket, which
- * becomes the standard input (proto/browser/message.h). The main thread relays the browser's connections, and a
- * second thread drives the browser.
+ * quorate-browser: runs one browser check for a probe. systemd starts it for each connection to its
+ * socket, which becomes the standard input (proto/browser/message.h). The main thread relays the
+ * browser's connections, and a second thread drives the browser.
  */
 #include "probe/browser/online.h"
 #include "probe/browser/relay.h"
@@ -103,8 +103,8 @@ static bool has_interface(unsigned loopback)
 static void run_order(const struct browser_order *order)
 {
 	struct program p = {.order = order, .loop = loop_new()};
-	/* systemd ignores PrivateNetwork= where it cannot create a namespace. The proxy setting alone would then be
-	 * all that keeps a page from the probe's network. */
+	/* systemd ignores PrivateNetwork= where it cannot create a namespace. The proxy setting
+	 * alone would then be all that keeps a page from the probe's network. */
 	if (has_interface(0))
 		visit_decline(PROBE_FD,
 			"quorate-browser has access to a network; it needs a namespace "
@@ -154,7 +154,8 @@ int main(int argc, char **argv)
 		fputs(usage, stderr);
 		return 2;
 	}
-	/* The browser runs as the same user, and must not get at this process's sockets and secrets. */
+	/* The browser runs as the same user, and must not get at this process's sockets and
+	 * secrets. */
 	ensure(prctl(PR_SET_DUMPABLE, 0) == 0);
 	poll(&(struct pollfd){.fd = PROBE_FD, .events = POLLIN}, 1, BROWSER_START_MS);
 	if (browser_message_receive(PROBE_FD, &m, NULL, &problems) == RECEIPT_INVALID)

@@ -32,7 +32,8 @@ static void set_window(struct page *p, int width, int height, double scale)
 			scale, "mobile", false)));
 }
 
-/* Sites can recognize the probe as they do for other checks. An override without metadata would turn the client hints off. */
+/* Sites can recognize the probe as they do for other checks. An override without metadata would
+ * turn the client hints off. */
 static void set_user_agent(struct page *p)
 {
 	char *own = extract_text(
@@ -88,7 +89,8 @@ void page_follow_requests(struct page *p)
 	json_decref(log);
 }
 
-/* An entry is "URL LINE:COLUMN Uncaught ...". The URL is left out, because its query may be confidential. */
+/* An entry is "URL LINE:COLUMN Uncaught ...". The URL is left out, because its query may be
+ * confidential. */
 void page_follow_exceptions(struct page *p)
 {
 	json_t *log = driver_post(p->driver, "/se/log", json_pack("{ss}", "type", "browser"));

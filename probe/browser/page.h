@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * The page in the browser's window. It is inspected and filled in by the methods of page.js, and not by the
- * element commands of WebDriver: those run among the page's own scripts, and typing into a file field uploads a
- * local file.
+ * The page in the browser's window. It is inspected and filled in by the methods of page.js, and
+ * not by the element commands of WebDriver: those run among the page's own scripts, and typing into
+ * a file field uploads a local file.
  *
- * The methods belong to one document, and vanish with it. So a value for which page_origin() was checked cannot
- * reach another document, whatever navigation happens in between.
+ * The methods belong to one document, and vanish with it. So a value for which page_origin() was
+ * checked cannot reach another document, whatever navigation happens in between.
  */
 #ifndef QUORATE_PROBE_BROWSER_PAGE_H
 #define QUORATE_PROBE_BROWSER_PAGE_H
@@ -28,7 +28,8 @@ void page_clear(struct page *p);
 
 /* Brings p->requests up to date. */
 void page_follow_requests(struct page *p);
-/* Sets p->exception to the first uncaught exception since the last call, if there was one. It may contain secrets. */
+/* Sets p->exception to the first uncaught exception since the last call, if there was one. It may
+ * contain secrets. */
 void page_follow_exceptions(struct page *p);
 /* The origin of the document that the next page_call() goes to, borrowed; NULL: try again later. */
 const char *page_origin(struct page *p);

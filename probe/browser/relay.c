@@ -12,8 +12,8 @@
 #include <unistd.h>
 #include <utlist.h>
 
-#define TUNNELS_MAX                                                                                \
-	400 /* open at a time; two descriptors each stay below the usual limit of 1024 */
+/* open at a time; two descriptors each stay below the usual limit of 1024 */
+#define TUNNELS_MAX  400
 #define BUFFER_BYTES 32768
 
 /* One socket of a tunnel, and what was read from it and is not yet written to the other one. */
@@ -86,7 +86,8 @@ static bool request_connection(struct tunnel *t, char *host, int port)
 	return browser_message_send(t->relay->probe_fd, &m, -1) == 0;
 }
 
-/* Returns whether the tunnel goes on. A client waits for each reply, so nothing may follow its messages. */
+/* Returns whether the tunnel goes on. A client waits for each reply, so nothing may follow its
+ * messages. */
 static bool continue_handshake(struct tunnel *t)
 {
 	struct side *s = &t->browser;
@@ -115,7 +116,8 @@ static bool is_empty(const struct side *side)
 	return side->begin == side->end;
 }
 
-/* Returns false if TO has failed. A failure of FROM counts as its end, so that the bytes before it arrive. */
+/* Returns false if TO has failed. A failure of FROM counts as its end, so that the bytes before it
+ * arrive. */
 static bool copy(struct side *from, struct side *to)
 {
 	if (is_empty(from) && !from->has_ended) {

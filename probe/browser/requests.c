@@ -66,8 +66,8 @@ void requests_clear(struct requests *r)
 		clear_request(&r->failures[i]);
 }
 
-/* A missing script explains more than a missing image, and a server's error more than a connection that
- * was not made: most of those are advertisements that request.hosts leaves out. */
+/* A missing script explains more than a missing image, and a server's error more than a connection
+ * that was not made: most of those are advertisements that request.hosts leaves out. */
 static int weight_of(const json_t *request, const char *error)
 {
 	return (member_is_true(request, "passive") ? 0 : 2) +
@@ -155,7 +155,8 @@ static void respond(struct requests *r, json_t *request, const json_t *response)
 {
 	int64_t status = value_int(response, "status", UNSET);
 	json_object_set_new(request, "status", json_integer(status));
-	/* Many applications read an event stream with fetch(), because EventSource cannot send headers. */
+	/* Many applications read an event stream with fetch(), because EventSource cannot send
+	 * headers. */
 	if (text_same(value_text(response, "mimeType", ""), "text/event-stream")) {
 		r->own_events += member_is_true(request, "own");
 		json_object_set_new(request, "own", json_false());

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Parses what a SOCKS5 client sends (RFC 1928). Only CONNECT without authentication is accepted: there is no UDP. */
+/* Parses what a SOCKS5 client sends (RFC 1928). Only CONNECT without authentication is accepted:
+ * there is no UDP. */
 #ifndef QUORATE_PROBE_BROWSER_SOCKS_H
 #define QUORATE_PROBE_BROWSER_SOCKS_H
 
@@ -7,7 +8,8 @@
 
 #define SOCKS_HOST_SIZE 255 /* a name with its final dot */
 
-/* Each returns the length of the message at the beginning of DATA; 0: it is incomplete; -1: it is not accepted. */
+/* Each returns the length of the message at the beginning of DATA; 0: it is incomplete; -1: it is
+ * not accepted. */
 int socks_parse_greeting(const unsigned char *data, size_t size_bytes);
 /* HOST is a name in lower case, or an address without brackets. */
 int socks_parse_request(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Carries out an order: starts the browser, performs the actions, and sends READY, OUTCOME and PICTURE to the
- * probe. It blocks, and so has a thread of its own beside the relay. */
+/* Carries out an order: starts the browser, performs the actions, and sends READY, OUTCOME and
+ * PICTURE to the probe. It blocks, and so has a thread of its own beside the relay. */
 #ifndef QUORATE_PROBE_BROWSER_VISIT_H
 #define QUORATE_PROBE_BROWSER_VISIT_H
 

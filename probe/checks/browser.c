@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * browser: opens a page in Chromium, and performs the monitor's steps. The browser runs in quorate-browser, another
- * program under another user. This file waits for a turn, and exchanges the messages of proto/browser/message.h.
+ * browser: opens a page in Chromium, and performs the monitor's steps. The browser runs in
+ * quorate-browser, another program under another user. This file waits for a turn, and exchanges
+ * the messages of proto/browser/message.h.
  *
  * The monitor's timeout begins when the browser is ready. A failure before that is not a vote.
  */
@@ -63,7 +64,8 @@ static bool handle_browser_message(struct browser_check *b, struct browser_messa
 	return true;
 }
 
-/* The last screenshot stays until there is a newer verdict, because an alert may still ask for it. */
+/* The last screenshot stays until there is a newer verdict, because an alert may still ask for
+ * it. */
 static void finish(struct browser_check *b, const char *otherwise)
 {
 	if (b->phase == PHASE_ENDING && !b->has_picture &&
@@ -169,7 +171,8 @@ static void browser_stop(struct check *check)
 	browsers_leave(engine_browsers(check->engine), &b->turn);
 }
 
-/* quorate-browser itself reports a page that is too slow. So a timeout here says nothing about the target. */
+/* quorate-browser itself reports a page that is too slow. So a timeout here says nothing about the
+ * target. */
 static enum reason browser_expired(struct check *check)
 {
 	struct browser_check *b = check->state;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The connections of a browser check. The browser has no network: the probe makes each connection, under
- * request.hosts and the address policy, and hands the socket over. A refused host is not even looked up.
+ * The connections of a browser check. The browser has no network: the probe makes each connection,
+ * under request.hosts and the address policy, and hands the socket over. A refused host is not even
+ * looked up.
  *
  * The browser learns only that a connection has failed, so the causes are kept here for the result.
  */
@@ -32,8 +33,8 @@ void browser_connections_open(
 struct browser_refusal {
 	enum reason reason; /* as if the host were the target; REASON_OK: there was no failure */
 	const char *detail; /* borrowed */
-	const char *
-		summary; /* the same without addresses, which a shared probe does not show to customers */
+	/* The same without addresses, which a shared probe does not show to customers. */
+	const char *summary;
 };
 /* Why the last connection for URL has failed, or has not been accepted so far. */
 struct browser_refusal browser_connections_explain(

@@ -182,8 +182,8 @@ static bool is_on_own_host(const struct check *check, const char *url)
 	return browser_is_own_host(check->monitor, host + (host[0] == '['));
 }
 
-/* The reason why the page at URL did not load. The probe's connection knows more than the browser, whose *DETAIL
- * it replaces. */
+/* The reason why the page at URL did not load. The probe's connection knows more than the browser,
+ * whose *DETAIL it replaces. */
 static enum reason reason_of_page(const struct browser_connections *all,
 	const struct browser_outcome *o, const char *url, const char **detail)
 {

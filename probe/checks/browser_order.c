@@ -43,7 +43,8 @@ static struct list copy_headers(const struct pairs *from)
 	return (struct list){headers, from->n};
 }
 
-/* The target's origin as a browser writes it; and, for a plain target, the one that a redirect to TLS leads to. */
+/* The target's origin as a browser writes it; and, for a plain target, the one that a redirect to
+ * TLS leads to. */
 static struct strings secret_origins(const char *target)
 {
 	struct strings origins = {mem_array(2, sizeof(*origins.item)), 0};

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Connects a check to a host by name: resolves it, applies the address policy, and runs the connector. Sets the phases
- * `resolve` and `connect` and the address of the result, and applies expect.connect_time. The check type decides what
- * is sent.
+ * Connects a check to a host by name: resolves it, applies the address policy, and runs the
+ * connector. Sets the phases `resolve` and `connect` and the address of the result, and applies
+ * expect.connect_time. The check type decides what is sent.
  *
  * A struct connect is embedded in the state of a check. After connect_stop() there is no callback.
  */

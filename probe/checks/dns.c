@@ -4,10 +4,12 @@
  * the address policy applies as to any target, or the machine's own one (resolv.conf), which is
  * used for each look-up anyway.
  *
- * The addresses of a server take part in a race (probe/engine/race.h), which the first valid response wins. A query over UDP is repeated until there is a response. A truncated response is requested again over TCP, and a server that
- * cannot handle EDNS is queried without it (RFC 6891, section 6.2.2). Each address has a connected
- * socket, whose port the kernel chooses, so packets from others do not reach it, and a random id.
- * Packets that do not match the query are counted and ignored.
+ * The addresses of a server take part in a race (probe/engine/race.h), which the first valid
+ * response wins. A query over UDP is repeated until there is a response. A truncated response is
+ * requested again over TCP, and a server that cannot handle EDNS is queried without it (RFC 6891,
+ * section 6.2.2). Each address has a connected socket, whose port the kernel chooses, so packets
+ * from others do not reach it, and a random id. Packets that do not match the query are counted and
+ * ignored.
  *
  * DNS over TLS is DNS over TCP with dns_tls.c in between. DNS over HTTPS is left to dns_https.c.
  */
@@ -128,7 +130,8 @@ static void fail_with_errno(struct dns_attempt *s, int error)
 	char by[NET_ADDRESS_SIZE];
 	enum reason reason;
 	if (s->fd != -1 && net_read_icmp_error(s->fd, &reason, by)) {
-		/* Over UDP, this ICMP error is all that a host sends if no program listens on the port. */
+		/* Over UDP, this ICMP error is all that a host sends if no program listens on the
+		 * port. */
 		if (error == ECONNREFUSED)
 			reason = REASON_TCP_REFUSED;
 		fail_with_reason(s, reason, error == ECONNREFUSED ? NULL : by);
@@ -181,7 +184,8 @@ static void complete_query(struct dns_attempt *s, const struct dns_answer *a)
 	dns_judge(check, &s->question, a, s->base.at);
 }
 
-/* Handles a response. Returns false if it belongs to another query, so that the check keeps waiting. */
+/* Handles a response. Returns false if it belongs to another query, so that the check keeps
+ * waiting. */
 static bool handle_dns_response(struct dns_attempt *s, const void *data, size_t size_bytes)
 {
 	struct dns_answer a;
@@ -375,7 +379,8 @@ static void connected(struct dns_attempt *s)
 		write_tcp_query(s);
 		return;
 	}
-	/* Otherwise the query would wait for the acknowledgement of the handshake's last message. */
+	/* Otherwise the query would wait for the acknowledgement of the handshake's last
+	 * message. */
 	(void)setsockopt(s->fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
 	check_trace(check, "TLS begins");
 	s->tls = dns_tls_new(check, s->fd, &s->watch);
@@ -445,8 +450,8 @@ static const struct race_client attempts = {.attempt_bytes = sizeof(struct dns_a
 	.explain = explain_silence,
 	.lost = on_lost};
 
-/* The servers of resolv.conf are different ones, in order of preference. So they keep their order, and each has as much
- * time as in a lookup before the next one is queried. */
+/* The servers of resolv.conf are different ones, in order of preference. So they keep their order,
+ * and each has as much time as in a lookup before the next one is queried. */
 static void query_system_servers(struct check *check, struct race *race)
 {
 	struct sockaddr_storage server[ADDRESSES_MAX];

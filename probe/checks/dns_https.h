@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * DNS over HTTPS (RFC 8484): the query is one POST of http_chain.c, with its limits, its certificates and
- * its address policy. Redirects are not followed, since the monitor is about the server that it names.
+ * DNS over HTTPS (RFC 8484): the query is one POST of http_chain.c, with its limits, its
+ * certificates and its address policy. Redirects are not followed, since the monitor is about the
+ * server that it names.
  */
 #ifndef QUORATE_PROBE_DNS_HTTPS_H
 #define QUORATE_PROBE_DNS_HTTPS_H

@@ -55,8 +55,8 @@ void dns_spelling_init(
 	free(escaped);
 }
 
-/* Names are also tried in lower case, since servers may change it. A pattern that ends with a dot is for
- * names as dig prints them. */
+/* Names are also tried in lower case, since servers may change it. A pattern that ends with a dot
+ * is for names as dig prints them. */
 static enum pattern_found find_pattern(
 	enum dns_record record, const char *text, const char *expected, int64_t *left_us)
 {
@@ -247,8 +247,8 @@ static struct difference_side side_of(const struct dns_evaluation *j, const stru
 	return (struct difference_side){s->text, strlen(s->text), 0};
 }
 
-/* Moves both sides to their first difference. Blanks and case count only in an EXACT comparison, because dig prints keys
- * and digests in another way than a result. */
+/* Moves both sides to their first difference. Blanks and case count only in an EXACT comparison,
+ * because dig prints keys and digests in another way than a result. */
 static void skip_equal(struct difference_side *a, struct difference_side *b, bool exact)
 {
 	while (a->at < a->n && b->at < b->n) {
@@ -261,7 +261,8 @@ static void skip_equal(struct difference_side *a, struct difference_side *b, boo
 	}
 }
 
-/* Reports the record that shares the longest beginning with one of the N MISSING ones, if that beginning is long. */
+/* Reports the record that shares the longest beginning with one of the N MISSING ones, if that
+ * beginning is long. */
 static void report_closest_record(struct dns_evaluation *j, char *const *missing, size_t n)
 {
 	char place[DIFFERENCE_SIZE];

@@ -21,8 +21,8 @@ struct dns_spelling {
 /* RECEIVED: TEXT is from a dns_answer, and not from a monitor. The caller clears S->data. */
 void dns_spelling_init(
 	struct dns_spelling *s, enum dns_record record, const char *text, bool received);
-/* Whether RECEIVED matches EXPECTED: they are the same record in any spelling, or EXPECTED is a regular
- * expression that is found in RECEIVED. *LEFT_US is the remaining time for that. */
+/* Whether RECEIVED matches EXPECTED: they are the same record in any spelling, or EXPECTED is a
+ * regular expression that is found in RECEIVED. *LEFT_US is the remaining time for that. */
 enum pattern_found dns_record_matches(enum dns_record record, const struct dns_spelling *received,
 	const struct dns_spelling *expected, int64_t *left_us);
 

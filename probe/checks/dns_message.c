@@ -229,7 +229,8 @@ static int put_key(struct cursor *c, int key)
 				    : buf_printf(c->out, "key%d", key);
 }
 
-/* Commas and backslashes are escaped twice: for the list, and for the string (RFC 9460, appendix A.1). */
+/* Commas and backslashes are escaped twice: for the list, and for the string (RFC 9460, appendix
+ * A.1). */
 static int put_protocol(struct cursor *c)
 {
 	int n = *c->at++;
@@ -437,9 +438,9 @@ static int collect_records(ns_msg *m, ns_sect section, enum dns_record wanted, s
 }
 
 /*
- * Distinguishes a referral from NODATA, which both have no records (RFC 2308, section 2.2). A denial has an SOA
- * record. Without one, only a resolver that names no other servers can deny, or the authority of the
- * name itself: the flag AA says nothing about the target of an alias.
+ * Distinguishes a referral from NODATA, which both have no records (RFC 2308, section 2.2). A
+ * denial has an SOA record. Without one, only a resolver that names no other servers can deny, or
+ * the authority of the name itself: the flag AA says nothing about the target of an alias.
  */
 static int find_referral(ns_msg *m, struct dns_answer *a)
 {

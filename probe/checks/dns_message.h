@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * DNS messages: writes queries and parses responses. Pure: no socket, no clock. The data comes from
- * a peer, so all lengths are checked, here or by ns_parserr() of libc, and a response must match the query (RFC 5452, section 9).
+ * a peer, so all lengths are checked, here or by ns_parserr() of libc, and a response must match
+ * the query (RFC 5452, section 9).
  */
 #ifndef QUORATE_PROBE_DNS_MESSAGE_H
 #define QUORATE_PROBE_DNS_MESSAGE_H
@@ -46,10 +47,11 @@ struct dns_answer {
 	int64_t ttl_min_s, ttl_max_s;
 	int aliases; /* number of CNAMEs that were followed */
 	bool alias_loop;
-	/* The server has no records and does not deny them either: it leaves OWNER to other servers. */
+	/* The server has no records and does not deny them either: it leaves OWNER to other
+	 * servers. */
 	bool referral;
-	char zone
-		[DNS_NAME_SIZE]; /* the zone whose name servers a referral names; "": none, or the root */
+	/* The zone whose name servers a referral names; "": none, or the root. */
+	char zone[DNS_NAME_SIZE];
 	char owner[DNS_NAME_SIZE]; /* the name at the end of the aliases */
 };
 

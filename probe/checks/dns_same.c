@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ALL_MAX_BYTES                                                                              \
-	(1 << 20) /* more than the text of a 64 KiB message needs, unless the message is crafted */
+/* more than the text of a 64 KiB message needs, unless the message is crafted */
+#define ALL_MAX_BYTES (1 << 20)
 
 /* Resolvers may change the case of names (RFC 4343). The case of other texts matters. */
 static char *normalize_record_case(enum dns_record record, const char *text)

@@ -5,7 +5,8 @@
 #include "probe/checks/dns_message.h"
 #include "probe/engine/check.h"
 
-/* Records the answer A as the value of expect.same: its records, or its response code if it has none. */
+/* Records the answer A as the value of expect.same: its records, or its response code if it has
+ * none. */
 void dns_same_record(struct check *check, enum dns_record record, const struct dns_answer *a);
 
 #endif

@@ -17,9 +17,9 @@ struct dns_tls *dns_tls_new(struct check *check, int fd, struct loop_fd *watch);
 void dns_tls_free(struct dns_tls *t); /* accepts NULL; to be called before FD is closed */
 
 /*
- * These work like the calls of a non-blocking socket; the handshake returns 1 when it is complete. With
- * EAGAIN the watch is set to what TLS needs. A failure of TLS itself, such as an invalid certificate, ends
- * the check and is EAGAIN, too: another address of the server must not hide it.
+ * These work like the calls of a non-blocking socket; the handshake returns 1 when it is complete.
+ * With EAGAIN the watch is set to what TLS needs. A failure of TLS itself, such as an invalid
+ * certificate, ends the check and is EAGAIN, too: another address of the server must not hide it.
  */
 int dns_tls_handshake(struct dns_tls *t);
 ssize_t dns_tls_read(struct dns_tls *t, void *data, size_t size_bytes);

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * A request over UDP and its response, for the types udp and ntp. The addresses of the host take part in a race
- * (probe/engine/race.h). Packets get lost, so each address gets the request up to three times. The sockets are connected:
- * packets of other hosts never arrive, and errors that routers report do.
+ * A request over UDP and its response, for the types udp and ntp. The addresses of the host take
+ * part in a race (probe/engine/race.h). Packets get lost, so each address gets the request up to
+ * three times. The sockets are connected: packets of other hosts never arrive, and errors that
+ * routers report do.
  *
- * An exchange is embedded in the state of a check, which calls race_expire() and race_stop() for its race.
+ * An exchange is embedded in the state of a check, which calls race_expire() and race_stop() for
+ * its race.
  */
 #ifndef QUORATE_PROBE_EXCHANGE_H
 #define QUORATE_PROBE_EXCHANGE_H
@@ -20,8 +22,8 @@ struct exchange_attempt {
 	struct loop_fd watch;
 	struct timer repeat, wait_timer;
 	int64_t repeat_ms;
-	int tries,
-		answers; /* requests that were sent, and datagrams that did not end the attempt */
+	/* requests that were sent, and datagrams that did not end the attempt */
+	int tries, answers;
 	bool was_silent; /* the address timed out without an error */
 };
 
@@ -30,8 +32,8 @@ struct exchange_client {
 	/* Returns the request, and its length in *N. It is called before each transmission, and
 	 * may call race_fail() and return NULL instead. */
 	const void *(*make_request)(void *arg, struct exchange_attempt *a, size_t *n);
-	/* Handles a datagram of N bytes, and calls race_win() if it is a response. Unless it ends the check or
-	 * calls race_fail(), the exchange waits for further datagrams. */
+	/* Handles a datagram of N bytes, and calls race_win() if it is a response. Unless it ends
+	 * the check or calls race_fail(), the exchange waits for further datagrams. */
 	void (*on_receive)(void *arg, struct exchange_attempt *a, const void *data, size_t n);
 	/* No address is left, and A has the failure to report. Ends the check. */
 	void (*failed)(void *arg, const struct exchange_attempt *a);
@@ -42,11 +44,13 @@ struct datagram_exchange {
 	const struct exchange_client *client;
 	void *arg;
 	char host[NET_HOST_SIZE];
-	/* If not 0, an address wins by causing no error for so long, and only an error leads to the next address. */
+	/* If not 0, an address wins by causing no error for so long, and only an error leads to the
+	 * next address. */
 	int64_t silence_us;
 };
 
-/* Starts X, in which silence_us may be set, and all else is zero. HOST is copied. May call back before it returns. */
+/* Starts X, in which silence_us may be set, and all else is zero. HOST is copied. May call back
+ * before it returns. */
 void exchange_start(struct datagram_exchange *x, struct check *check, const char *host, int port,
 	const struct exchange_client *client, void *arg);
 /* Stops sending, and waits at most WAIT_US for another datagram of A, the winning attempt. */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * grpc: queries the health of a server, or of one of its services, with grpc.health.v1.Health/Check.
- * gRPC is a POST over HTTP/2 whose result follows the body, in the trailer `grpc-status`. So this
- * is one request of http_chain.c, with its limits, its certificates and its address policy.
+ * grpc: queries the health of a server, or of one of its services, with
+ * grpc.health.v1.Health/Check. gRPC is a POST over HTTP/2 whose result follows the body, in the
+ * trailer `grpc-status`. So this is one request of http_chain.c, with its limits, its certificates
+ * and its address policy.
  */
 #include "probe/checks/grpc_health.h"
 #include "probe/engine/check.h"

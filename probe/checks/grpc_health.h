@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The two messages of grpc.health.v1.Health/Check, each with the five bytes that gRPC puts before it.
- * Pure: bytes in, bytes out.
+ * The two messages of grpc.health.v1.Health/Check, each with the five bytes that gRPC puts before
+ * it. Pure: bytes in, bytes out.
  *
  *   message HealthCheckRequest  { string service = 1; }
  *   message HealthCheckResponse { ServingStatus status = 1; }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * journey: several requests, one after another, as a visitor makes them. Each has expectations of its own, and may save values from its response for the steps that follow. They share cookies and connections, and the one deadline.
- * The first step that fails ends the check, and its name begins the result's message.
+ * journey: several requests, one after another, as a visitor makes them. Each has expectations of
+ * its own, and may save values from its response for the steps that follow. They share cookies and
+ * connections, and the one deadline. The first step that fails ends the check, and its name begins
+ * the result's message.
  */
 #include "probe/checks/journey_pages.h"
 #include "probe/checks/journey_request.h"
@@ -27,7 +29,8 @@
 struct journey {
 	struct http_chain chain; /* of the present step */
 	size_t at;               /* its number */
-	int64_t began_at_us; /* of the step, without the time that the check has lost on failed addresses */
+	/* Of the step, without the time that the check has lost on failed addresses. */
+	int64_t began_at_us;
 	struct phases before; /* of the steps before it, as the result has them */
 	struct journey_request request;
 	char *shown; /* its URL in results: see shown_url() */
@@ -46,7 +49,8 @@ static const struct journey_step *step_of(const struct journey *j)
 
 /* ---- evidence */
 
-/* The time that a step has added to a phase. UNSET if it added none, such as the connect time on a reused connection. */
+/* The time that a step has added to a phase. UNSET if it added none, such as the connect time on a
+ * reused connection. */
 static int64_t phase_delta_us(int64_t sum_us, int64_t before_us)
 {
 	if (sum_us == before_us)
@@ -68,7 +72,8 @@ static struct phases own_phases(const struct journey *j)
 	};
 }
 
-/* The URL as written in the monitor. It contains no saved value, so all probes report the same one. */
+/* The URL as written in the monitor. It contains no saved value, so all probes report the same
+ * one. */
 static char *shown_url(const struct journey *j)
 {
 	const char *url = step_of(j)->url, *why;

@@ -15,7 +15,8 @@ static size_t origin_length(const char *url)
 	return (size_t)(url_split(url).path.at - url);
 }
 
-/* Browsers send only the origin of a long URL (W3C Referrer Policy, section 8.3), because servers reject long headers. */
+/* Browsers send only the origin of a long URL (W3C Referrer Policy, section 8.3), because servers
+ * reject long headers. */
 static char *referer_of(const char *url)
 {
 	return strlen(url) > REFERER_MAX_BYTES ? mem_strndup(url, origin_length(url) + 1)
@@ -66,8 +67,8 @@ void journey_pages_refer(const struct journey_pages *pages, const struct journey
 	if (method == METHOD_GET || method == METHOD_HEAD || is_token_request(step) ||
 		(page == NULL && step->form.n == 0))
 		return;
-	if (journey_request_has(
-		    request, "Host")) /* the server knows itself by another name than the URL's */
+	/* The server knows itself by another name than the URL's. */
+	if (journey_request_has(request, "Host"))
 		return;
 	journey_request_default(
 		request, "Origin", mem_strndup(request->url, origin_length(request->url)));

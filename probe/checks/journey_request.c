@@ -110,8 +110,8 @@ static enum reason add_own(struct journey_request *r, const struct journey_step 
 	return reason;
 }
 
-/* Adds the headers that all steps have. Not every host gets those that may be credentials. One that uses a
- * saved value is sent from the step after the one that saves it. */
+/* Adds the headers that all steps have. Not every host gets those that may be credentials. One that
+ * uses a saved value is sent from the step after the one that saves it. */
 static enum reason add_common(struct journey_request *r, const struct monitor *m,
 	const char *target, const struct journey_values *values, char *detail)
 {

@@ -225,7 +225,8 @@ static bool is_url_encoded(const struct saved_value *v)
 	return v->cookie != NULL && strcmp(v->cookie, "XSRF-TOKEN") == 0;
 }
 
-/* Decodes escapes in place; "+" stays, as with decodeURIComponent(). Returns -1 if one of them is a NUL. */
+/* Decodes escapes in place; "+" stays, as with decodeURIComponent(). Returns -1 if one of them is a
+ * NUL. */
 static int url_decode(char *text)
 {
 	int n = 0;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A step of a journey with saved values in its expectations. journey_request.h makes its request. */
+/* A step of a journey with saved values in its expectations. journey_request.h makes its
+ * request. */
 #ifndef QUORATE_PROBE_JOURNEY_STEP_H
 #define QUORATE_PROBE_JOURNEY_STEP_H
 
@@ -8,10 +9,10 @@
 
 /* Embedded in the state of a check, and zeroed before its use. */
 struct filled_step {
-	const struct journey_step
-		*step; /* `copy`, or the monitor's own if nothing had to be replaced */
-	struct expect
-		expect; /* borrows from `step`; in the last step it also has the monitor's number */
+	/* `copy`, or the monitor's own if nothing had to be replaced */
+	const struct journey_step *step;
+	/* borrows from `step`; in the last step it also has the monitor's number */
+	struct expect expect;
 	struct journey_step copy;
 	char *value_json, *value_regex;
 };

@@ -97,7 +97,8 @@ static char *escape_pointer(char *text)
 	return out;
 }
 
-/* ESCAPE_FN is applied to each value, unless it is NULL. A URL may begin with a value that is an address. */
+/* ESCAPE_FN is applied to each value, unless it is NULL. A URL may begin with a value that is an
+ * address. */
 static char *fill(const struct journey_values *values, const char *text, char *(*escape_fn)(char *))
 {
 	const char *from = text;
@@ -175,8 +176,8 @@ static json_t *json_text(const char *text)
 	json_t *out = json_string(text);
 	if (out != NULL)
 		return out;
-	char *clean =
-		utf8_clean(text, strlen(text), strlen(text)); /* a header may have any bytes */
+	/* A header may have any bytes. */
+	char *clean = utf8_clean(text, strlen(text), strlen(text));
 	out = json_string(clean);
 	free(clean);
 	return out;
@@ -208,10 +209,12 @@ static json_t *secret_value(const struct json_filling *f, const char *name)
 		if (strcmp(f->secrets->item[i].name, name) == 0 &&
 			f->secrets->item[i].value != NULL)
 			return json_text(f->secrets->item[i].value);
-	return json_null(); /* cannot happen: a journey begins when all its secrets have their values */
+	/* cannot happen: a journey begins when all its secrets have their values */
+	return json_null();
 }
 
-/* Returns VALUE with everything filled in, a new reference. Its depth was limited when it was read. */
+/* Returns VALUE with everything filled in, a new reference. Its depth was limited when it was
+ * read. */
 static json_t *fill_value(struct json_filling *f, json_t *value)
 {
 	const char *name = journey_secret_of(value);
@@ -251,8 +254,11 @@ char *journey_fill_json(
 
 /* ---- expectations */
 
-/* A value from a page or a header has no type, and one API may have an id as a number here and as a string there. So a
- * string that is nothing but a number or a boolean becomes a list of both spellings. */
+/*
+ * A value from a page or a header has no type, and one API may have an id as a number here and as a
+ * string there. So a string that is nothing but a number or a boolean becomes a list of both
+ * spellings.
+ */
 static char *fill_scalar(const struct journey_values *values, const char *text)
 {
 	struct json_filling f = {.values = values};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The values that a journey has saved so far, and their substitution for {{NAME}}. Each function escapes them as their context requires. Dates such as {{today}} are filled in, too.
+ * The values that a journey has saved so far, and their substitution for {{NAME}}. Each function
+ * escapes them as their context requires. Dates such as {{today}} are filled in, too.
  */
 #ifndef QUORATE_PROBE_JOURNEY_VALUES_H
 #define QUORATE_PROBE_JOURNEY_VALUES_H

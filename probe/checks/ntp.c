@@ -7,8 +7,9 @@
  * clock, as far as the probe knows it, disagrees with the server as well. If only the probe's clock
  * disagrees, the probe does not vote.
  *
- * After a kiss-o'-death a monitor sends nothing to that address for a while (RFC 5905, section 7.4). Its checks go on to
- * the next address meanwhile, or repeat the finding, so that confirmation rounds do not add to the load of the server.
+ * After a kiss-o'-death a monitor sends nothing to that address for a while (RFC 5905, section
+ * 7.4). Its checks go on to the next address meanwhile, or repeat the finding, so that confirmation
+ * rounds do not add to the load of the server.
  */
 #include "probe/checks/exchange.h"
 #include "probe/checks/ntp_message.h"
@@ -38,7 +39,8 @@ struct ntp_request {
 	int64_t sent_at_us;
 };
 
-/* A kiss-o'-death, in the engine's cache. The entry outlasts the pause, so that the next pause can be longer. */
+/* A kiss-o'-death, in the engine's cache. The entry outlasts the pause, so that the next pause can
+ * be longer. */
 struct backoff {
 	char code[NTP_CODE_SIZE];
 	int64_t pause_ms, until_at_ms;
@@ -47,7 +49,8 @@ struct backoff {
 struct ntp_state {
 	struct check *check;
 	struct datagram_exchange exchange;
-	/* The requests to each address. On a slow path the response to one arrives after the next was sent. */
+	/* The requests to each address. On a slow path the response to one arrives after the next
+	 * was sent. */
 	struct ntp_request requests[ADDRESSES_MAX][EXCHANGE_TRIES];
 	unsigned char question[NTP_MESSAGE_BYTES];
 };
@@ -57,7 +60,8 @@ struct comparison {
 	int64_t took_us;  /* from the request to its response */
 	int64_t ahead_us; /* how far the server's clock is ahead of the probe's; negative: behind */
 	int64_t error_us; /* the uncertainty of ahead_us: half of the network delay */
-	int64_t ahead_of_coordinator_us; /* like ahead_us, but relative to the coordinator's clock */
+	/* like ahead_us, but relative to the coordinator's clock */
+	int64_t ahead_of_coordinator_us;
 };
 
 /* ---- the clocks */
@@ -140,7 +144,8 @@ static int64_t rate_pause_ms(const struct race_attempt *server, const struct ntp
 	return ms < BACKOFF_MIN_MS ? BACKOFF_MIN_MS : ms < BACKOFF_MAX_MS ? ms : BACKOFF_MAX_MS;
 }
 
-/* A client that is denied has to stop permanently. A monitor has to notice the repair, so it tries once in the longest pause. */
+/* A client that is denied has to stop permanently. A monitor has to notice the repair, so it tries
+ * once in the longest pause. */
 static void backoff_begin(struct race_attempt *server, const struct ntp_response *a)
 {
 	struct backoff b = {.pause_ms = strcmp(a->code, "RATE") == 0 ? rate_pause_ms(server, a)

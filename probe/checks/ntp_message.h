@@ -15,9 +15,10 @@ struct ntp_response {
 	bool unsynchronized;      /* the leap indicator says so */
 	char code[NTP_CODE_SIZE]; /* with stratum 0: the kiss code, for example "RATE"; "": none */
 	int poll; /* with "RATE": the time to leave between requests, as log2 of seconds */
-	int64_t root_distance_us; /* how far the server's clock may be from the source of its time */
-	/* When the request arrived and when the response left, by the server's clock, in microseconds
-	 * since 1970. */
+	/* how far the server's clock may be from the source of its time */
+	int64_t root_distance_us;
+	/* When the request arrived and when the response left, by the server's clock, in
+	 * microseconds since 1970. */
 	int64_t received_wall_us, sent_wall_us;
 };
 

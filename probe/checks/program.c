@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * program: runs a program that this probe's configuration names, such as a Nagios plugin. Its exit status is the finding: 0 ok,
- * 1 warning, 2 critical, 3 unknown, as in the Monitoring Plugins guidelines. Only 2, and a program that does not end in
- * time, are votes for down: anything else that goes wrong says more about the program than about its target.
+ * program: runs a program that this probe's configuration names, such as a Nagios plugin. Its exit
+ * status is the finding: 0 ok, 1 warning, 2 critical, 3 unknown, as in the Monitoring Plugins
+ * guidelines. Only 2, and a program that does not end in time, are votes for down: anything else
+ * that goes wrong says more about the program than about its target.
  *
- * The address policy applies to the host that the monitor names. {address} in the command is one that it permits.
+ * The address policy applies to the host that the monitor names. {address} in the command is one
+ * that it permits.
  */
 #include "probe/engine/check.h"
 #include "probe/net/net.h"
@@ -230,9 +232,9 @@ static enum reason program_expired(struct check *check)
 const struct check_type check_program = {
 	.kind = CHECK_PROGRAM,
 	.state_bytes = sizeof(struct program_check),
-	.memory_kib =
-		6 *
-		1024, /* a plugin in C, and its supervisor; the kernel ends programs first when memory is short */
+	/* A plugin in C, and its supervisor; the kernel ends programs first when memory is
+	 * short. */
+	.memory_kib = 6 * 1024,
 	.start = program_start,
 	.stop = program_stop,
 	.expired = program_expired,

@@ -19,7 +19,8 @@ bool rdap_find(const json_t *directory, const char *domain, char url[URL_MAX_BYT
 
 /* Returns false if ANSWER is not about a domain. */
 bool rdap_read(const json_t *answer, struct registration *out);
-/* The URL of the domain at its registrar, borrowed from ANSWER and not validated; NULL: there is none. */
+/* The URL of the domain at its registrar, borrowed from ANSWER and not validated; NULL: there is
+ * none. */
 const char *rdap_registrar_url(const json_t *answer);
 
 #endif

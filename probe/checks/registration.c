@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * registration: when the registration of a domain expires. The server of its registry is found in the directory that IANA
- * keeps, and queried by RDAP (RFC 9082). A registry that is not listed there is queried by WHOIS. A registry that does not
- * respond says nothing about the domain, so such a check has no vote.
+ * registration: when the registration of a domain expires. The server of its registry is found in
+ * the directory that IANA keeps, and queried by RDAP (RFC 9082). A registry that is not listed
+ * there is queried by WHOIS. A registry that does not respond says nothing about the domain, so
+ * such a check has no vote.
  *
- * A monitor that names a directory or a WHOIS server uses only what it names, so that private names do not reach IANA.
+ * A monitor that names a directory or a WHOIS server uses only what it names, so that private names
+ * do not reach IANA.
  */
 #include "probe/http/http_hop.h"
 #include "probe/checks/rdap.h"
@@ -34,10 +36,12 @@ struct registration_check {
 	char name[DOMAIN_SIZE];  /* the target, normalized */
 	const char *registrable; /* the part of `name` that can be registered; may be NULL */
 	const char *domain;      /* what is queried now: `name` or `registrable` */
-	/* The key of the directory in the engine's cache. An empty value there means that a check is fetching it. */
+	/* The key of the directory in the engine's cache. An empty value there means that a check
+	 * is fetching it. */
 	char *cache_key;
-	bool fetching;      /* this check has put that empty value */
-	char *fallback_url; /* the query for `registrable` if the registry rejects `name`; may be NULL */
+	bool fetching; /* this check has put that empty value */
+	/* The query for `registrable` if the registry rejects `name`; may be NULL. */
+	char *fallback_url;
 	struct registration facts;
 	struct http_hop hop;
 	char *url; /* that is requested now */
@@ -233,8 +237,8 @@ static void handle_registry_response(struct registration_check *d, const json_t 
 	char *url = d->fallback_url;
 	if (status == 200 && rdap_read(response, &d->facts)) {
 		handle_domain_record(d, response);
-	} else if (url != NULL &&
-		   status != 429) { /* registries reject subdomains in various ways */
+		/* registries reject subdomains in various ways */
+	} else if (url != NULL && status != 429) {
 		d->fallback_url = NULL;
 		d->domain = d->registrable;
 		fetch(d, STAGE_REGISTRY, url);
@@ -247,8 +251,8 @@ static void handle_registry_response(struct registration_check *d, const json_t 
 	}
 }
 
-/* The name is queried as it is written first: the Public Suffix List does not have every level at which a registry
- * registers, such as that of john.smith.name. */
+/* The name is queried as it is written first: the Public Suffix List does not have every level at
+ * which a registry registers, such as that of john.smith.name. */
 static void query_registry(struct registration_check *d, const json_t *directory)
 {
 	char url[URL_MAX_BYTES + 1];
@@ -317,7 +321,8 @@ static void on_response(void *arg, enum reason reason, const char *detail)
 	json_decref(response);
 }
 
-/* Reads the directory from the cache, or fetches it. If another check is fetching it, waits for half the timeout at most. */
+/* Reads the directory from the cache, or fetches it. If another check is fetching it, waits for
+ * half the timeout at most. */
 static void find_directory(struct check *check)
 {
 	struct registration_check *d = check->state;
@@ -361,7 +366,8 @@ static void registration_start(struct check *check)
 		check_end(check, REASON_INTERNAL_ERROR, "the directory cannot be fetched: %s", why);
 		return;
 	}
-	/* A directory that was fetched without verification must not serve the monitors that verify. */
+	/* A directory that was fetched without verification must not serve the monitors that
+	 * verify. */
 	d->cache_key = mem_printf("rdap %d %s %s", request->verify,
 		request->source != NULL ? request->source : "", d->url);
 	find_directory(check);

@@ -7,7 +7,8 @@
  *   DIALOGUE   what is expected and sent (dialogue.c); one of its steps may lead to HANDSHAKE
  *   CONSENT    waits to see if a server that has asked for a certificate accepts this client
  *
- * feed() passes received data to the phase. The phase sets `next`, which applies when all of its own data is sent.
+ * feed() passes received data to the phase. The phase sets `next`, which applies when all of its
+ * own data is sent.
  */
 #include "probe/checks/tcp_session.h"
 
@@ -30,9 +31,11 @@
 #define OUT_MAX_BYTES ((size_t)DIALOGUE_STEPS_MAX * SEND_MAX_BYTES)
 #define READ_BYTES    4096
 
-/* In TLS 1.3 the handshake ends for the client before the server has seen its certificate,
- * or that it has none. A server that accepts the client confirms that at once, by a session ticket or data of its own,
- * or never. */
+/*
+ * In TLS 1.3 the handshake ends for the client before the server has seen its certificate, or that
+ * it has none. A server that accepts the client confirms that at once, by a session ticket or data
+ * of its own, or never.
+ */
 #define CONSENT_WAIT_US 1000000
 
 enum phase { PHASE_STARTTLS, PHASE_HANDSHAKE, PHASE_DIALOGUE, PHASE_CONSENT };
@@ -91,7 +94,8 @@ static void measure(struct tcp_session *t)
 		p->transfer_us = now_us - t->first_at_us - t->paused_us;
 }
 
-/* A server that expects plain text responds to a handshake with text, or closes the connection, or waits for more. */
+/* A server that expects plain text responds to a handshake with text, or closes the connection, or
+ * waits for more. */
 static void suggest_starttls(
 	const struct tcp_session *t, enum reason reason, char *out, size_t size)
 {
@@ -180,7 +184,8 @@ static enum turn handle_disconnect(struct tcp_session *t, int error)
 
 /* ---- TLS */
 
-/* Handles RC, the result of a call of the stream that has made no progress: waits, or ends the session. */
+/* Handles RC, the result of a call of the stream that has made no progress: waits, or ends the
+ * session. */
 static enum turn tls_stopped(struct tcp_session *t, ssize_t rc)
 {
 	if (rc == 0)
@@ -287,7 +292,8 @@ static enum turn feed(struct tcp_session *t, const void *data, size_t n)
 	if (n > 0 && t->first_at_us == 0)
 		t->first_at_us = clock_now_us();
 	enum dialogue_state state = dialogue_feed(&t->dialogue, data, n, &t->out);
-	/* A dialogue that sends has to end the conversation itself: in an unknown state, QUIT could be mistaken for a password. */
+	/* A dialogue that sends has to end the conversation itself: in an unknown state, QUIT could
+	 * be mistaken for a password. */
 	if (t->out.size_bytes > 0 || state == DIALOGUE_TLS)
 		t->goodbye = (struct goodbye){0};
 	else if (t->goodbye.state == GOODBYE_GREETING)
@@ -450,7 +456,8 @@ struct tcp_session *tcp_session_start(const struct connect *to, int fd, bool tls
 	return t;
 }
 
-/* A goodbye needs a working connection. A server that has used up the timeout gets more time only if a goodbye is due. */
+/* A goodbye needs a working connection. A server that has used up the timeout gets more time only
+ * if a goodbye is due. */
 static void close_session(struct tcp_session *t)
 {
 	bool is_due = t->goodbye.state == GOODBYE_REPLY || t->goodbye.state == GOODBYE_LAST;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * tls: checks the certificate and the TLS connection of a server on any port, also after STARTTLS.
- * The first permitted address that accepts a connection is evaluated. Only a goodbye is sent after the
- * handshake.
+ * The first permitted address that accepts a connection is evaluated. Only a goodbye is sent after
+ * the handshake.
  */
 #include "probe/engine/check.h"
 #include "probe/checks/connect.h"

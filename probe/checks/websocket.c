@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * websocket: checks that a server changes to the WebSocket protocol (RFC 6455). If the monitor has a text, it is sent, and a message must arrive that meets the expectations. Earlier ones are skipped, since many servers send a greeting or updates. At the end the connection is closed with a close frame, so that the server logs no error.
+ * websocket: checks that a server changes to the WebSocket protocol (RFC 6455). If the monitor has
+ * a text, it is sent, and a message must arrive that meets the expectations. Earlier ones are
+ * skipped, since many servers send a greeting or updates. At the end the connection is closed with
+ * a close frame, so that the server logs no error.
  *
- * The handshake is a request of http_chain.c, so that certificates, log-ins, proxies and the address
- * policy are those of HTTP checks.
+ * The handshake is a request of http_chain.c, so that certificates, log-ins, proxies and the
+ * address policy are those of HTTP checks.
  */
 #include "probe/checks/websocket_frames.h"
 #include "probe/engine/check.h"
@@ -77,8 +80,8 @@ static void accept_of(const char *key, char out[ACCEPT_SIZE])
 	base64_encode(out, digest, n);
 }
 
-/* Headers that were copied from a browser include those of its own handshake, which servers reject as duplicates. With its
- * extensions they would compress their messages. */
+/* Headers that were copied from a browser include those of its own handshake, which servers reject
+ * as duplicates. With its extensions they would compress their messages. */
 static bool is_of_handshake(const char *name)
 {
 	static const char *const names[] = {"Upgrade", "Sec-WebSocket-Key", "Sec-WebSocket-Version",
@@ -176,7 +179,8 @@ static void evaluate_message(struct websocket_state *s)
 		skip_message(s);
 }
 
-/* Reads up to the next event. A message is searched like a body while it arrives, and ends where that is cut. */
+/* Reads up to the next event. A message is searched like a body while it arrives, and ends where
+ * that is cut. */
 static enum websocket_event read_event(struct websocket_state *s, const char **data, size_t *n)
 {
 	struct buf *piece = &s->reader.message;
@@ -221,8 +225,8 @@ static void note_ping(struct websocket_state *s)
 	memcpy(s->ping, s->reader.control, s->ping_bytes);
 }
 
-/* Of several pings that have come at once, only the last one needs a pong (RFC 6455, section 5.5.3). A server that floods with them cannot
- * keep the probe busy. */
+/* Of several pings that have come at once, only the last one needs a pong (RFC 6455, section
+ * 5.5.3). A server that floods with them cannot keep the probe busy. */
 static void send_pong(struct websocket_state *s)
 {
 	if (s->pinged && !s->closing)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The frames of the WebSocket protocol (RFC 6455, section 5), as a client reads and writes them. Pure:
- * bytes in, messages out. The frames of a message are put together, up to a limit.
+ * The frames of the WebSocket protocol (RFC 6455, section 5), as a client reads and writes them.
+ * Pure: bytes in, messages out. The frames of a message are put together, up to a limit.
  */
 #ifndef QUORATE_PROBE_WEBSOCKET_FRAMES_H
 #define QUORATE_PROBE_WEBSOCKET_FRAMES_H
@@ -46,13 +46,14 @@ struct websocket_reader {
 
 void websocket_reader_init(struct websocket_reader *r, size_t max_bytes);
 void websocket_reader_clear(struct websocket_reader *r);
-/* Reads from *DATA up to the next event, and advances *DATA and *N past it. After TOO_LARGE and INVALID
- * nothing more can be read. */
+/* Reads from *DATA up to the next event, and advances *DATA and *N past it. After TOO_LARGE and
+ * INVALID nothing more can be read. */
 enum websocket_event websocket_read(struct websocket_reader *r, const char **data, size_t *n);
 /* The code with which the server has closed; 0: it has given none. */
 int websocket_close_code(const struct websocket_reader *r);
 
-/* Adds a frame with the N bytes at DATA to OUT. A client has to mask its frames. MASK should be random. */
+/* Adds a frame with the N bytes at DATA to OUT. A client has to mask its frames. MASK should be
+ * random. */
 MUST_CHECK int websocket_write(
 	struct buf *out, enum websocket_opcode opcode, const void *data, size_t n, uint32_t mask);
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Queries a WHOIS server for a domain, and follows one referral. Each server is subject to the address policy, and each
- * response is limited to WHOIS_RESPONSE_MAX_BYTES. A query is embedded in the state of a check.
+ * Queries a WHOIS server for a domain, and follows one referral. Each server is subject to the
+ * address policy, and each response is limited to WHOIS_RESPONSE_MAX_BYTES. A query is embedded in
+ * the state of a check.
  */
 #ifndef QUORATE_PROBE_WHOIS_H
 #define QUORATE_PROBE_WHOIS_H
@@ -28,8 +29,11 @@ struct whois {
 	struct buf response;
 };
 
-/* W must be zeroed. SERVER is "host" or "host:port". DOMAIN is normalized, and borrowed until whois_stop(). DONE is called
- * at most once, possibly before this function returns, and never after whois_stop(). */
+/*
+ * W must be zeroed. SERVER is "host" or "host:port". DOMAIN is normalized, and borrowed until
+ * whois_stop(). DONE is called at most once, possibly before this function returns, and never after
+ * whois_stop().
+ */
 void whois_start(struct whois *w, struct check *check, const char *server, const char *domain,
 	whois_fn done, void *arg);
 void whois_stop(struct whois *w);

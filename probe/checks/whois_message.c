@@ -32,7 +32,8 @@ void whois_query_write(const char *host, const char *domain, char out[WHOIS_QUER
 
 #define IS_ONE_OF(text, ...) (name_index((const char *const[]){__VA_ARGS__, NULL}, text, -1) != -1)
 
-/* Copies the N bytes at DATA in lower case, with single spaces between words and none around them. */
+/* Copies the N bytes at DATA in lower case, with single spaces between words and none around
+ * them. */
 static void copy_line(const char *data, size_t n, char line[WHOIS_LINE_SIZE])
 {
 	size_t length = 0;
@@ -47,7 +48,8 @@ static void copy_line(const char *data, size_t n, char line[WHOIS_LINE_SIZE])
 	line[length > 0 && line[length - 1] == ' ' ? length - 1 : length] = '\0';
 }
 
-/* Splits "key....: value", "a. [key] value" or "record expires on value" in place. Returns the key, or NULL. */
+/* Splits "key....: value", "a. [key] value" or "record expires on value" in place. Returns the key,
+ * or NULL. */
 static const char *split_line(char *line, const char **value)
 {
 	static const char sentence[] = "record expires on ";
@@ -93,7 +95,8 @@ static bool is_unregistered_phrase(const char *line, const char *domain)
 
 /* ---- fields */
 
-/* 03/04/2027 is ambiguous, unless the registry is known to put the day (.hk) or the month (.tk) first. */
+/* 03/04/2027 is ambiguous, unless the registry is known to put the day (.hk) or the month (.tk)
+ * first. */
 static int64_t parse_date(const char *text, const char *domain)
 {
 	bool day_first = is_under(domain, "hk");

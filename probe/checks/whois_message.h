@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Queries and responses of WHOIS (RFC 3912). Pure. The protocol defines no format, so this reads the common ones: lines of
- * "key: value", and JPRS's "[Key] value". A response that is not understood has no facts; it never means "not registered".
+ * Queries and responses of WHOIS (RFC 3912). Pure. The protocol defines no format, so this reads
+ * the common ones: lines of "key: value", and JPRS's "[Key] value". A response that is not
+ * understood has no facts; it never means "not registered".
  */
 #ifndef QUORATE_PROBE_WHOIS_MESSAGE_H
 #define QUORATE_PROBE_WHOIS_MESSAGE_H

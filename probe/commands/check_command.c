@@ -168,7 +168,8 @@ static void run(struct check_command *o)
 	loop_signal_stop(&on_term);
 }
 
-/* Returns 0, or -1 with errno. The check's own exit status applies if the browser has taken no picture. */
+/* Returns 0, or -1 with errno. The check's own exit status applies if the browser has taken no
+ * picture. */
 static int save_picture(struct check_command *o, const char *path)
 {
 	const struct screenshot *shot = screenshots_find(o->engine, &o->job[0]->monitor->id);

@@ -46,8 +46,8 @@ struct check_command {
 
 	/* The options, set by check_command_words.c: */
 	const struct check_command_form *form;
-	/* The file of monitors; NULL: the operands are what is checked. The operands from number `names` on are
-	 * names of monitors in it. `only` is the one type that is wanted, or -1. */
+	/* The file of monitors; NULL: the operands are what is checked. The operands from number
+	 * `names` on are names of monitors in it. `only` is the one type that is wanted, or -1. */
 	const char *file;
 	int names, only;
 	int64_t count, interval_ms, concurrency;

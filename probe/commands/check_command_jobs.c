@@ -50,8 +50,8 @@ static int read_conf(struct check_command *o)
 
 /* ---- jobs */
 
-/* Adds a job for M, and takes ownership of its content. M gets what the probe needs: an id, and an organization
- * that the probe serves. */
+/* Adds a job for M, and takes ownership of its content. M gets what the probe needs: an id, and an
+ * organization that the probe serves. */
 static void add_job(struct check_command *o, struct monitor *m)
 {
 	struct problems warnings = {0};

@@ -64,8 +64,8 @@ int check_command_error(struct check_command *o, const char *format, ...)
 	return CHECK_COMMAND_UNKNOWN;
 }
 
-/* Whether the operands are "help" or "help TYPE". That cannot be a target, because a single target is
- * a URL. */
+/* Whether the operands are "help" or "help TYPE". That cannot be a target, because a single target
+ * is a URL. */
 static bool is_help_operand(const struct check_command *o)
 {
 	return o->args.n_operands > 0 && !args_has(&o->args, "file") &&
@@ -120,7 +120,8 @@ static void check_command_print_help(struct check_command *o)
 		o->out);
 }
 
-/* Detects the plugin output format first, because it determines how errors about other arguments are printed. */
+/* Detects the plugin output format first, because it determines how errors about other arguments
+ * are printed. */
 static void detect_nagios_output(struct check_command *o, int n, char *const *words)
 {
 	for (int i = 0; i < n; i++)
@@ -172,7 +173,8 @@ static int read_interval(struct check_command *o)
 		o, "--interval: '%s' cannot be used; accepted: a duration from 100ms to 24h", text);
 }
 
-/* Finds the file of monitors: that of -f, or of "journey FILE", because the steps of a journey have no options. */
+/* Finds the file of monitors: that of -f, or of "journey FILE", because the steps of a journey have
+ * no options. */
 static void find_file(struct check_command *o)
 {
 	const struct args *a = &o->args;

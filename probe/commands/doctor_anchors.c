@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Checks each anchor once, in the same way as the probe, and reports whether there are enough of them to assess this machine's network. */
+/* Checks each anchor once, in the same way as the probe, and reports whether there are enough of
+ * them to assess this machine's network. */
 #include "probe/commands/doctor_internal.h"
 
 #include "probe/selftest/anchor.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Examines the probe's files: configuration, state directory, data from joining, token, and password
- * of the proxy. Also reports what the configuration allows. */
+/* Examines the probe's files: configuration, state directory, data from joining, token, and
+ * password of the proxy. Also reports what the configuration allows. */
 #include "probe/commands/doctor_internal.h"
 
 #include "probe/conf/enrolment.h"

@@ -82,8 +82,8 @@ static void begin_one(struct doctor *d, struct dns_server *s)
 	s->d = d;
 	s->took_us = -1;
 	struct sockaddr_storage named = s->address;
-	if (net_port((struct sockaddr *)&named) ==
-		NAME_SERVER_PORT) /* the usual port is not shown */
+	/* The usual port is not shown. */
+	if (net_port((struct sockaddr *)&named) == NAME_SERVER_PORT)
 		net_set_port((struct sockaddr *)&named, 0);
 	net_format((struct sockaddr *)&named, s->name);
 	timer_init(&s->again, d->loop, send_root_query, s);

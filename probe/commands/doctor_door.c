@@ -18,7 +18,8 @@
 #include <string.h>
 
 #define CLOCK_FINE_MS 5000
-/* With a larger difference the probe does not check the dates of certificates, but reports internal.clock. */
+/* With a larger difference the probe does not check the dates of certificates, but reports
+ * internal.clock. */
 #define CLOCK_OFF_MS 60000
 
 static bool error_contains(const struct visit *v, const char *words)

@@ -17,7 +17,8 @@ struct engine_limits bounds_limits(const struct probe_conf *conf);
 struct strings bounds_proxies(const struct probe_conf *conf, char *names[PROXIES_MAX]);
 /* The same for the programs. */
 struct strings bounds_programs(const struct probe_conf *conf, char *names[PROGRAMS_MAX]);
-/* Returns a runner for the programs of CONF, which is borrowed. They cannot read the files with this probe's secrets. */
+/* Returns a runner for the programs of CONF, which is borrowed. They cannot read the files with
+ * this probe's secrets. */
 struct programs *bounds_open_programs(const struct probe_conf *conf, struct loop *loop);
 /* Whether the configuration allows checking M. Nothing that a coordinator sends can change the
  * result. Whether the machine can check M is found out by trying. */

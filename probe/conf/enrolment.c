@@ -96,7 +96,8 @@ int enrolment_repin(struct enrolment *e, struct probe_conf *conf, const struct s
 		snprintf(why, TOKEN_WHY_SIZE, "this probe has none of them");
 		return -1;
 	}
-	/* The key ends with the pin of a public certificate, if there is one. It is needed to enrol again and to leave. */
+	/* The key ends with the pin of a public certificate, if there is one. It is needed to enrol
+	 * again and to leave. */
 	if (shared < pins->n) {
 		const struct strings *own = &e->key.pins;
 		strings_set(known, pins);

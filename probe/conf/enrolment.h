@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The identity of a probe that has an enrolment key in QUORATE_JOIN. Name and token are made at each start, and exist in memory
- * only. This takes the place of join_state.h; probe/link/enroller.h makes the requests.
+ * The identity of a probe that has an enrolment key in QUORATE_JOIN. Name and token are made at
+ * each start, and exist in memory only. This takes the place of join_state.h; probe/link/enroller.h
+ * makes the requests.
  */
 #ifndef QUORATE_PROBE_ENROLMENT_H
 #define QUORATE_PROBE_ENROLMENT_H
@@ -19,8 +20,8 @@ struct enrolment {
 };
 
 /*
- * Reads the variable, and erases it from the environment, also as /proc shows it. Returns 0 and *OUT, which is NULL if the variable
- * is unset or empty; or -1 and WHY, which never has the value.
+ * Reads the variable, and erases it from the environment, also as /proc shows it. Returns 0 and
+ * *OUT, which is NULL if the variable is unset or empty; or -1 and WHY, which never has the value.
  */
 MUST_CHECK int enrolment_from_environment(struct enrolment **out, char why[TOKEN_WHY_SIZE]);
 void enrolment_free(struct enrolment *e); /* accepts NULL */

@@ -46,7 +46,8 @@ static void list_variables(
 	}
 }
 
-/* Returns whether ENTRY, "NAME=VALUE", is known. The value is not printed, since it may be a misplaced secret. */
+/* Returns whether ENTRY, "NAME=VALUE", is known. The value is not printed, since it may be a
+ * misplaced secret. */
 static bool check_name(const struct variables *all, const char *entry, FILE *out)
 {
 	char *name = mem_strndup(entry, strcspn(entry, "=")), hint[HINT_SIZE];

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The file coordinator.json in the state directory. Although this program has written it, its size and
- * content are checked, because a disk can damage it. */
+/* The file coordinator.json in the state directory. Although this program has written it, its size
+ * and content are checked, because a disk can damage it. */
 #include "probe/conf/join_state.h"
 
 #include "proto/base/dump.h"

@@ -45,17 +45,17 @@ MUST_CHECK int join_state_repin(
 	struct probe_conf *conf, const struct strings *pins, char why[TOKEN_WHY_SIZE]);
 
 /*
- * Replaces the coordinator's addresses by ADDRESSES, which the coordinator itself has sent: first in the
- * file, then in CONF. Addresses from probe.yml stay as they are. Returns 0; or -1 and WHY if the file
- * cannot be written; nothing has changed then.
+ * Replaces the coordinator's addresses by ADDRESSES, which the coordinator itself has sent: first
+ * in the file, then in CONF. Addresses from probe.yml stay as they are. Returns 0; or -1 and WHY if
+ * the file cannot be written; nothing has changed then.
  */
 MUST_CHECK int join_state_readdress(
 	struct probe_conf *conf, const struct strings *addresses, char why[TOKEN_WHY_SIZE]);
 
 /*
  * Like join_state_readdress(), and notes that ADDRESSES are the coordinator's own. With ONLY_FROM,
- * nothing changes unless that address has been noted before: an operator may have chosen it for this
- * probe, such as one in a VPN.
+ * nothing changes unless that address has been noted before: an operator may have chosen it for
+ * this probe, such as one in a VPN.
  */
 MUST_CHECK int join_state_follow(struct probe_conf *conf, const struct strings *addresses,
 	const char *only_from, char why[TOKEN_WHY_SIZE]);

@@ -34,8 +34,8 @@ void probe_conf_keep(struct probe_conf *wanted, struct probe_conf *now)
 		"name", "link.report", "link.orders", "token_file", "state_dir"};
 	for (size_t i = 0; i < ARRAY_LEN(pairs); i++) {
 		warn_fixed(keys[i], *pairs[i][1], *pairs[i][0]);
-		char *text =
-			*pairs[i][0]; /* the agent has borrowed the old text, so that one stays */
+		/* The agent has borrowed the old text, so that one stays. */
+		char *text = *pairs[i][0];
 		*pairs[i][0] = *pairs[i][1];
 		*pairs[i][1] = text;
 	}

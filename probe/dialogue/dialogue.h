@@ -4,10 +4,10 @@
  * in, bytes out. The caller owns the connection.
  *
  * A string is searched for in all data received since the previous step. A regular expression is
- * matched against each line (without its line ending), and also against an incomplete last line as it
- * grows, because a prompt has no line ending. Lines that do not match are skipped, since a reply may have
- * many. Nothing is searched twice, and there is a time limit for the regular expressions of the
- * whole dialogue.
+ * matched against each line (without its line ending), and also against an incomplete last line as
+ * it grows, because a prompt has no line ending. Lines that do not match are skipped, since a reply
+ * may have many. Nothing is searched twice, and there is a time limit for the regular expressions
+ * of the whole dialogue.
  */
 #ifndef QUORATE_PROBE_DIALOGUE_H
 #define QUORATE_PROBE_DIALOGUE_H
@@ -50,8 +50,8 @@ struct dialogue {
 
 void dialogue_init(struct dialogue *d, const struct list *steps, size_t max_bytes);
 void dialogue_clear(struct dialogue *d);
-/* Processes N bytes from the server, and adds to OUT what is to be sent. To be called with N = 0 at the
- * beginning, and again after DIALOGUE_TLS. */
+/* Processes N bytes from the server, and adds to OUT what is to be sent. To be called with N = 0 at
+ * the beginning, and again after DIALOGUE_TLS. */
 enum dialogue_state dialogue_feed(struct dialogue *d, const void *data, size_t n, struct buf *out);
 /* Ends the dialogue when the server has closed the connection (ENDED) or the check has timed
  * out. Returns the reason, and sets d->detail. */

@@ -14,12 +14,13 @@
 static void close_xmpp(struct goodbye *g, const struct starttls *s, bool secured);
 static void finish_mysql(struct goodbye *g, const struct starttls *s, bool secured);
 
-/* How each protocol ends. A port only suggests the protocol, so nothing is sent there before the greeting confirms it. */
+/* How each protocol ends. A port only suggests the protocol, so nothing is sent there before the
+ * greeting confirms it. */
 static const struct {
 	const char *words;
 	size_t words_bytes;
-	void (*write)(
-		struct goodbye *g, const struct starttls *s, bool secured); /* instead of WORDS */
+	/* instead of WORDS */
+	void (*write)(struct goodbye *g, const struct starttls *s, bool secured);
 	const char *greeting;  /* the beginning of its last line */
 	const char *continues; /* the beginning of its first line, if it has several */
 	int ports[2], tls_port;
@@ -37,7 +38,8 @@ static const struct {
 	[STARTTLS_XMPP] = {.write = close_xmpp, .ports = {5222}},
 	[STARTTLS_XMPP_SERVER] = {.write = close_xmpp, .ports = {5269}},
 	[STARTTLS_LDAP] = {WORDS(LDAP_UNBIND), .ports = {389}},
-	/* PostgreSQL needs no goodbye: it ignores a client that closes before its startup message. */
+	/* PostgreSQL needs no goodbye: it ignores a client that closes before its startup
+	 * message. */
 	[STARTTLS_POSTGRES] = {.ports = {5432, 5433}},
 	[STARTTLS_MYSQL] = {.write = finish_mysql, .ports = {MYSQL_PORT}},
 };
@@ -50,7 +52,8 @@ static void add(struct goodbye *g, const void *data, size_t n)
 	g->out_bytes += n;
 }
 
-/* TLS discards the stream (RFC 6120, section 5.4.3.3). A new one would make the server ask who the client is. */
+/* TLS discards the stream (RFC 6120, section 5.4.3.3). A new one would make the server ask who the
+ * client is. */
 static void close_xmpp(struct goodbye *g, const struct starttls *s UNUSED, bool secured)
 {
 	static const char end[] = "</stream:stream>";
@@ -67,9 +70,12 @@ static void add_packet(struct goodbye *g, int number, const void *body, size_t n
 	add(g, body, n);
 }
 
-/* The server blocks an address after max_connect_errors unfinished handshakes, but does not count denied ones. So the
- * handshake is finished with an empty user and no password. Changing names would avoid the delays of the plugin
- * connection_control, but MySQL's performance schema keeps over 300 KiB for each name that it has seen. */
+/*
+ * The server blocks an address after max_connect_errors unfinished handshakes, but does not count
+ * denied ones. So the handshake is finished with an empty user and no password. Changing names
+ * would avoid the delays of the plugin connection_control, but MySQL's performance schema keeps
+ * over 300 KiB for each name that it has seen.
+ */
 static void finish_mysql(struct goodbye *g, const struct starttls *s, bool secured)
 {
 	static const char nobody[] = "\0\0mysql_native_password";
@@ -95,7 +101,8 @@ static void reply_mysql(struct goodbye *g)
 		add_packet(g, 0, &quit, 1);
 		g->state = GOODBYE_LAST;
 	} else {
-		/* The server asks for another method. To ed25519, a reply of the wrong length is an unfinished handshake. */
+		/* The server asks for another method. To ed25519, a reply of the wrong length is an
+		 * unfinished handshake. */
 		bool signs = memcmp(body, ed25519, sizeof(ed25519)) == 0;
 		add_packet(g, g->head[3] + 1, no_signature, signs ? sizeof(no_signature) : 0);
 	}

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The goodbye: the command that ends a session, such as QUIT. Servers log a client that disconnects without it, and some block its address.
- * Pure: bytes in, bytes out. probe/engine/closing.h has the connection.
+ * The goodbye: the command that ends a session, such as QUIT. Servers log a client that disconnects
+ * without it, and some block its address. Pure: bytes in, bytes out. probe/engine/closing.h has the
+ * connection.
  *
  * A goodbye contains no credential, so it can be sent to a server whose certificate was rejected.
  */
@@ -35,7 +36,8 @@ struct goodbye {
 
 /* Prepares the goodbye after the negotiation S, which has led to TLS (SECURED) or to a refusal. */
 void goodbye_after_starttls(struct goodbye *g, const struct starttls *s, bool secured);
-/* Prepares the goodbye for a monitor that names no protocol. TLS says that the connection begins with a handshake. */
+/* Prepares the goodbye for a monitor that names no protocol. TLS says that the connection begins
+ * with a handshake. */
 void goodbye_at_port(struct goodbye *g, int port, bool tls);
 /* The protocol whose standard port is PORT, with or without TLS from the start; -1: none. */
 int goodbye_protocol_at(int port, bool tls);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Requests TLS from a server in its own protocol: smtp (RFC 3207), lmtp (RFC 2033), imap (RFC 9051),
- * pop3 (RFC 2595), ftp (RFC 4217), nntp (RFC 4642), sieve (RFC 5804), xmpp (RFC 6120), ldap (RFC
- * 4511), postgres (SSLRequest), mysql (protocol 10). Pure: bytes in, bytes out. The caller has the
- * connection.
+ * Requests TLS from a server in its own protocol: smtp (RFC 3207), lmtp (RFC 2033), imap (RFC
+ * 9051), pop3 (RFC 2595), ftp (RFC 4217), nntp (RFC 4642), sieve (RFC 5804), xmpp (RFC 6120), ldap
+ * (RFC 4511), postgres (SSLRequest), mysql (protocol 10). Pure: bytes in, bytes out. The caller has
+ * the connection.
  *
  * Nothing is sent that is not needed for TLS. If the server sends more data after it has agreed,
  * the check fails, because an attacker on the path could have injected it.
@@ -38,8 +38,8 @@ struct starttls {
 void starttls_init(
 	struct starttls *s, enum starttls_protocol protocol, const char *host, const char *self);
 void starttls_clear(struct starttls *s);
-/* Processes N bytes from the server, and adds to OUT what is to be sent. To be called with N = 0 at the
- * beginning. */
+/* Processes N bytes from the server, and adds to OUT what is to be sent. To be called with N = 0 at
+ * the beginning. */
 enum starttls_state starttls_feed(struct starttls *s, const void *data, size_t n, struct buf *out);
 
 #endif

@@ -23,7 +23,8 @@ enum starttls_state starttls_mysql(struct starttls *s, struct buf *out);
 
 #define MYSQL_HEAD         4 /* of a packet: its length and its number */
 #define MYSQL_CLIENT_BYTES 32
-/* Writes the client's capabilities, with which both the request for TLS and the handshake response begin. */
+/* Writes the client's capabilities, with which both the request for TLS and the handshake response
+ * begin. */
 void starttls_mysql_client(uint8_t out[MYSQL_CLIENT_BYTES], bool tls);
 
 /* Removes the first N bytes of the received data. */

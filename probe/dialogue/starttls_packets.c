@@ -120,7 +120,8 @@ enum starttls_state starttls_postgres(struct starttls *s, struct buf *out)
 #define MYSQL_SSL         0x0800u
 #define MYSQL_PROTOCOL_41 0x0200u
 #define MYSQL_SECURE      0x8000u
-/* Without this capability, a server that wants another method counts the handshake as unfinished. */
+/* Without this capability, a server that wants another method counts the handshake as
+ * unfinished. */
 #define MYSQL_PLUGIN_AUTH 0x80000u
 
 void starttls_mysql_client(uint8_t out[MYSQL_CLIENT_BYTES], bool tls)

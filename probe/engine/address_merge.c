@@ -23,7 +23,8 @@ struct merge {
 	struct family_finding *finding;
 	struct group working, failed, unchecked;
 	int needed;
-	int dead_family; /* with `family: both`, a family whose addresses all fail; FAMILY_AUTO: none */
+	/* With `family: both`, a family whose addresses all fail; FAMILY_AUTO: none. */
+	int dead_family;
 };
 
 static void classify(struct merge *g, struct result *const *part)
@@ -37,7 +38,8 @@ static void classify(struct merge *g, struct result *const *part)
 		group->index[group->n++] = i;
 		part_summarize(&g->finding[i], a->sa_family == AF_INET6 ? FAMILY_IPV6 : FAMILY_IPV4,
 			part[i]);
-		/* The result has no address without a connection, and another one after a redirect. */
+		/* The result has no address without a connection, and another one after a
+		 * redirect. */
 		mem_set(&g->finding[i].address, net_format(a, text));
 	}
 }
@@ -165,7 +167,8 @@ void address_merge(
 	}
 	if (verdict == VERDICT_WARNING)
 		warn(out);
-	/* A down vote has this severity, too, since the other seats may find enough working addresses. */
+	/* A down vote has this severity, too, since the other seats may find enough working
+	 * addresses. */
 	if (verdict != VERDICT_NONE && g.failed.n > 0 && g.working.n > 0)
 		out->severity[THRESHOLD_ADDRESSES] = SEVERITY_WARNING;
 	out->addresses = (struct list){.item = g.finding, .n = (size_t)checked->n};

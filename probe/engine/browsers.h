@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The browsers of a probe: the socket that starts them, and whose turn it is to use one. A browser needs
- * hundreds of megabytes, so few run at a time. Other checks never wait for them.
+ * The browsers of a probe: the socket that starts them, and whose turn it is to use one. A browser
+ * needs hundreds of megabytes, so few run at a time. Other checks never wait for them.
  */
 #ifndef QUORATE_PROBE_BROWSERS_H
 #define QUORATE_PROBE_BROWSERS_H
@@ -30,7 +30,8 @@ void browsers_clear(struct browsers *b);
 /* Whether browsers are allowed, and this process may use their socket. No browser is started. */
 bool browsers_usable(const struct browsers *b);
 
-/* Queues CHECK; confirmation rounds go first. When the turn has come, the wake() of the check's type is called. */
+/* Queues CHECK; confirmation rounds go first. When the turn has come, the wake() of the check's
+ * type is called. */
 void browsers_join(struct browsers *b, struct browser_turn *turn, struct check *check);
 /* Gives up the turn, or the place in the queue. Does nothing for a TURN that is zeroed. */
 void browsers_leave(struct browsers *b, struct browser_turn *turn);

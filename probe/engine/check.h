@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A check tests one target once. Each check type is one file that implements struct check_type; the engine
- * owns memory, the one absolute deadline, concurrency, the address policy and logging. A check ends
- * exactly once, through check_end().
+ * A check tests one target once. Each check type is one file that implements struct check_type; the
+ * engine owns memory, the one absolute deadline, concurrency, the address policy and logging. A
+ * check ends exactly once, through check_end().
  *
  * CONTRIBUTING.md lists the steps for a new type.
  */
@@ -31,7 +31,8 @@ struct job {
 	uint32_t *packed;        /* the monitor as packed_new() stores it; NULL before job_rest() */
 
 	int64_t assignment; /* the coordinator's number of this order; results carry it back */
-	bool own; /* an anchor of the probe's configuration, to which the address policy does not apply */
+	/* An anchor of the probe's configuration, to which the address policy does not apply. */
+	bool own;
 	char *unsupported; /* describes a setting that this probe does not support; NULL: none */
 
 	/* Properties of the monitor, computed once instead of in every check. */
@@ -48,16 +49,18 @@ struct job {
 	 * new one (http_token.h). */
 	char *access_token;
 	int64_t access_until_ms;
-	/* How many tokens in a row the target has rejected, and whether the present one is among them. */
+	/* How many tokens in a row the target has rejected, and whether the present one is among
+	 * them. */
 	uint8_t rejected_tokens;
 	bool token_is_rejected;
 
 	bool needs_http2; /* see http_early.c; inherited like `fallback` */
-	/* Owned, and inherited by a new order for the same monitor; see http_fallback.c. NULL: no request was repeated. */
+	/* Owned, and inherited by a new order for the same monitor; see http_fallback.c. NULL: no
+	 * request was repeated. */
 	struct fallback_memory *fallback;
 
-	struct download
-		*download; /* owned; the job fetches a revocation list (revocation.h). NULL */
+	/* owned; the job fetches a revocation list (revocation.h). NULL */
+	struct download *download;
 
 	/* Statistics of earlier checks. A new order for the same monitor inherits both. */
 	struct usual_time usual_time; /* how long scheduled checks take */
@@ -134,10 +137,14 @@ struct check {
 	/* When the response was complete, if the type has just read the clock anyway; 0: at
 	 * check_end(). */
 	int64_t ended_at_us;
-	/* Time spent on addresses that failed, on requests that had to be repeated, on waits after the response, or in which the probe was too busy to proceed. It counts against the deadline,
-	 * but is not part of the response time. */
+	/*
+	 * Time spent on addresses that failed, on requests that had to be repeated, on waits after
+	 * the response, or in which the probe was too busy to proceed. It counts against the
+	 * deadline, but is not part of the response time.
+	 */
 	int64_t lost_us;
-	int64_t delay_us; /* the part of `lost_us` that is the probe's own: see check_note_delay() */
+	/* The part of `lost_us` that is the probe's own: see check_note_delay(). */
+	int64_t delay_us;
 	char *passed_over;      /* owned: see check_pass_over(); NULL: no address has failed */
 	struct lookup *lookups; /* owned: see lookups.h */
 	bool ended;             /* check_end() was called; later findings are ignored */
@@ -169,7 +176,8 @@ void check_end_taking(struct check *check, enum reason reason, char *detail);
  * detail become the finding of a check that succeeds otherwise. */
 void check_cross(struct check *check, enum threshold threshold, enum severity severity,
 	enum reason reason, const char *format, ...) PRINTF_LIKE(5, 6);
-/* Makes a check that succeeds a warning, unless it crosses a threshold. This warning has no severity, so it opens no alert. */
+/* Makes a check that succeeds a warning, unless it crosses a threshold. This warning has no
+ * severity, so it opens no alert. */
 void check_warn(struct check *check, enum reason reason, const char *format, ...) PRINTF_LIKE(3, 4);
 /* Compares TOOK_US with LIMITS and calls check_cross() if need be. WHAT names the part that took so
  * long ("the response"). */
@@ -180,8 +188,8 @@ enum severity check_certificate_severity(const struct check *check, const struct
 /* Compares the remaining days of HOST's certificate chain, which is in the result, with the
  * monitor's thresholds. */
 void check_judge_days(struct check *check, const char *host);
-/* Records that ADDRESS failed with REASON, and that the check went on to another one. The detail of the result ends with
- * as many of these addresses as fit. */
+/* Records that ADDRESS failed with REASON, and that the check went on to another one. The detail of
+ * the result ends with as many of these addresses as fit. */
 void check_pass_over(struct check *check, const struct sockaddr *address, enum reason reason);
 /* Compares TOOK_US minus the check's `lost_us`, or the average of the last checks, with
  * expect.response_time. ANSWERED is true if the server responded; only such times enter the
@@ -208,11 +216,11 @@ void check_forget(struct check *check);
 /* Asks for a call of the type's wake() at AT_US (monotonic), unless the deadline comes first. A
  * later call moves the instant. */
 void check_wake_at(struct check *check, int64_t at_us);
-/* Restarts the clock of CHECK, with a deadline in LIMIT_US, so that the time that the probe
- * itself has used is not attributed to the target. The check is never reported as late afterwards. */
+/* Restarts the clock of CHECK, with a deadline in LIMIT_US, so that the time that the probe itself
+ * has used is not attributed to the target. The check is never reported as late afterwards. */
 void check_restart_clock(struct check *check, int64_t limit_us);
-/* Keeps DELAY_US, for which the probe was measured to be late, out of the response time. The result's `loop_lag_us`
- * covers all such delays. */
+/* Keeps DELAY_US, for which the probe was measured to be late, out of the response time. The
+ * result's `loop_lag_us` covers all such delays. */
 static inline void check_note_delay(struct check *check, int64_t delay_us)
 {
 	check->lost_us += delay_us;
@@ -244,8 +252,8 @@ void phases_add(struct phases *sum, const struct phases *one);
 
 /* ---- the engine */
 
-/* Receives the RESULT of a check of JOB. The callee may take ownership of the content, and zeroes *RESULT then;
- * the engine frees what is left. */
+/* Receives the RESULT of a check of JOB. The callee may take ownership of the content, and zeroes
+ * *RESULT then; the engine frees what is left. */
 typedef void (*engine_done_fn)(void *arg, struct job *job, struct result *result);
 
 /* Limits of this probe; see the options of the same names in quorate-probe(8). */
@@ -260,7 +268,8 @@ struct engine_limits {
 	 * unless it exceeds body_max_bytes. */
 	int64_t extended_body_max_bytes;
 	int64_t memory_bytes; /* that all running checks may hold, see memory.h; 0: no limit */
-	int64_t certificate_memo_ms; /* for how long a verified chain is not verified again; 0: never */
+	/* For how long a verified chain is not verified again; 0: never. */
+	int64_t certificate_memo_ms;
 };
 
 /* Makes an engine with its resolver, curl loop, certificate store and ping sockets. POLICY is

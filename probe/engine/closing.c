@@ -23,8 +23,8 @@ enum step { STEP_AGAIN, STEP_WAIT, STEP_CLOSE };
 struct closing {
 	struct closings *all;
 	struct closing *next, *prev;
-	struct job *
-		job; /* a reference, to note what the greeting reveals; NULL except for tcp without TLS */
+	/* A reference, to note what the greeting reveals; NULL except for tcp without TLS. */
+	struct job *job;
 	int fd;
 	SSL *ssl; /* NULL: there is no TLS, or it has ended */
 	struct tls_guard guard;
@@ -123,7 +123,8 @@ static enum step wait_for(struct closing *c, int what)
 	return STEP_WAIT;
 }
 
-/* Handles RC, the result of a call that has made no progress. A plain socket has to be ready for WHAT. */
+/* Handles RC, the result of a call that has made no progress. A plain socket has to be ready for
+ * WHAT. */
 static enum step stopped(struct closing *c, ssize_t rc, int what)
 {
 	if (c->ssl == NULL)
@@ -208,7 +209,8 @@ static void on_ready(void *arg, int fd UNUSED, int what UNUSED)
 		drop(c->all, c);
 }
 
-/* Evicts a connection, preferably one with nothing left to send: plain port checks can be many, and must not displace the goodbye to another server. */
+/* Evicts a connection, preferably one with nothing left to send: plain port checks can be many, and
+ * must not displace the goodbye to another server. */
 static void make_room(struct closings *all)
 {
 	struct closing *c = all->first;

@@ -76,7 +76,8 @@ static void lose(struct race_attempt *a)
 	conclude(c, a, -1);
 }
 
-/* Whether the server may send first. It then works while the loop is late, so that delay stays in the response time. */
+/* Whether the server may send first. It then works while the loop is late, so that delay stays in
+ * the response time. */
 static bool may_greet(const struct request *r)
 {
 	return !r->tls && (r->starttls >= 0 || r->dialogue.n > 0);
@@ -138,8 +139,8 @@ static void start_attempt(struct race_attempt *base)
 		fail_with(a, errno);
 		return;
 	}
-	if (to->sa_family ==
-		AF_INET6) /* for IPv4, Linux 5.10 reports ICMP errors without this option */
+	/* For IPv4, Linux 5.10 reports ICMP errors without this option. */
+	if (to->sa_family == AF_INET6)
 		net_want_icmp_errors(a->fd, AF_INET6);
 	if (c->stays_half_open)
 		net_stay_half_open(a->fd);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Opens the TCP connections of checks: a race (probe/engine/race.h) that the first established connection wins.
+ * Opens the TCP connections of checks: a race (probe/engine/race.h) that the first established
+ * connection wins.
  *
  * The caller resolves the name and selects the permitted addresses: see probe/checks/connect.h and
  * probe/http/http_hop.h. A connector is embedded in the state of a check.
@@ -10,17 +11,22 @@
 
 #include "probe/engine/race.h"
 
-/* FD is connected and non-blocking, and belongs to the called function. If FD is -1, all addresses have failed, and the
- * connector has `reason` and `detail`. The function may stop and free the connector. */
+/*
+ * FD is connected and non-blocking, and belongs to the called function. If FD is -1, all addresses
+ * have failed, and the connector has `reason` and `detail`. The function may stop and free the
+ * connector.
+ */
 typedef void (*connector_fn)(void *arg, int fd);
 
 struct connector {
 	/* Set by the caller before the start, like the options of `race`. */
 	bool says_nothing; /* nothing will be sent, so a reset after the handshake is a success */
 	bool stays_half_open; /* see net_stay_half_open() */
-	bool is_proxy; /* the probe's configuration names the host, so the address policy does not apply */
+	/* The probe's configuration names the host, so the address policy does not apply. */
+	bool is_proxy;
 
-	/* The outcome. `to` is the address that won, or that of the reported failure; before that, the first one. */
+	/* The outcome. `to` is the address that won, or that of the reported failure; before that,
+	 * the first one. */
 	const struct sockaddr *to;
 	const char *at;     /* `to` as text, "192.0.2.1:443"; NULL: there is no outcome yet */
 	int64_t took_us;    /* of the attempt that won, or else of all attempts */
@@ -42,7 +48,8 @@ bool connector_permits(const struct connector *c, const struct sockaddr *to);
 bool connector_is_running(const struct connector *c);
 /* To be called at the deadline of a running connector. Sets the outcome, and does not call back. */
 void connector_expire(struct connector *c);
-/* Frees everything, including the outcome, and prevents the callback. May be called twice, and for zeroed memory. */
+/* Frees everything, including the outcome, and prevents the callback. May be called twice, and for
+ * zeroed memory. */
 void connector_stop(struct connector *c);
 
 #endif

@@ -14,9 +14,12 @@ struct curl_handles {
 	int n;
 };
 
-/* After each transfer libcurl walks through its whole cache of addresses. In a common cache, that
+/*
+ * After each transfer libcurl walks through its whole cache of addresses. In a common cache, that
  * would be every host of the last minute. So each handle has a cache of its own, which is replaced
- * before it grows long. No transfer uses an old entry: pin() in http_hop.c replaces that of its host. */
+ * before it grows long. No transfer uses an old entry: pin() in http_hop.c replaces that of its
+ * host.
+ */
 static void forget_addresses(struct curl_handle *handle)
 {
 	CURLSH *old = handle->addresses;
@@ -50,7 +53,8 @@ void curl_handle_use_cookies(struct curl_handle *handle, CURLSH *shared)
 	curl_easy_setopt(handle->easy, CURLOPT_COOKIEFILE, ""); /* no file: they stay in memory */
 }
 
-/* In this order, libcurl turns cookies off for the handle, and leaves them to the check's next request. */
+/* In this order, libcurl turns cookies off for the handle, and leaves them to the check's next
+ * request. */
 static void return_cookies(struct curl_handle *handle)
 {
 	handle->uses_cookies = false;

@@ -4,8 +4,9 @@
  * and has to succeed over each.
  *
  * The worse result gives phases, address, status, hops and pings. The order is: down, could not
- * check, warning, up; of two equal ones the slower is taken. Thresholds are evaluated for each family,
- * and the worst severity counts. The certificate that ends first is kept. The detail names the family, and the state of the other one.
+ * check, warning, up; of two equal ones the slower is taken. Thresholds are evaluated for each
+ * family, and the worst severity counts. The certificate that ends first is kept. The detail names
+ * the family, and the state of the other one.
  */
 #ifndef QUORATE_PROBE_DUAL_STACK_H
 #define QUORATE_PROBE_DUAL_STACK_H

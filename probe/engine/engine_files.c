@@ -6,7 +6,8 @@
 
 #include <sys/resource.h>
 
-/* An average. Most checks have one socket; a check of silent addresses has up to RACE_PENDING_MAX. */
+/* An average. Most checks have one socket; a check of silent addresses has up to
+ * RACE_PENDING_MAX. */
 #define FDS_PER_CHECK 3
 #define FDS_OTHERS    64 /* link, log, files, epoll, ping */
 

@@ -27,8 +27,8 @@ enum engine_state {
 
 /*
  * The runs that make one check together: one for each family with `family: both`, or one for each
- * address with `addresses: all`. The first goes through all states. The others stay in STATE_NEW until
- * it starts, and start with it. The last run that is freed frees this, too.
+ * address with `addresses: all`. The first goes through all states. The others stay in STATE_NEW
+ * until it starts, and start with it. The last run that is freed frees this, too.
  */
 struct parts {
 	struct run *run[ADDRESSES_MAX];
@@ -40,8 +40,8 @@ struct parts {
 };
 
 /*
- * A check on its way through the engine. Only set_state() in engine.c changes its state and moves it from
- * one list to the next.
+ * A check on its way through the engine. Only set_state() in engine.c changes its state and moves
+ * it from one list to the next.
  */
 struct run {
 	struct check check; /* has to be the first member: a pointer to it is one to the run */
@@ -52,7 +52,8 @@ struct run {
 	const struct sockaddr *address; /* its item of parts->addresses; NULL: there are none */
 
 	struct timer timer; /* for the next event of the present state */
-	int64_t give_up_at_us; /* half the interval after the order: a check that has not begun is given up */
+	/* half the interval after the order: a check that has not begun is given up */
+	int64_t give_up_at_us;
 	int64_t late_at_us; /* when the check counts as late; INT64_MAX: never */
 	int64_t wake_at_us; /* when the type wants to be woken; INT64_MAX: never */
 	int64_t bytes;      /* of memory that the check may hold while it runs */
@@ -74,8 +75,8 @@ struct spare {
 };
 
 /*
- * All of it is created by engine_new() and freed by engine_free(). engine.c alone changes the lists of runs,
- * the buckets and the timers.
+ * All of it is created by engine_new() and freed by engine_free(). engine.c alone changes the lists
+ * of runs, the buckets and the timers.
  */
 struct engine {
 	struct loop *loop;           /* borrowed, as the next two */
@@ -137,7 +138,8 @@ struct run *engine_run_new(
 
 /* ---- engine_spare.c */
 
-/* Returns a zeroed run with room for the state of TYPE (NULL: for none). engine_run_release() takes it back. */
+/* Returns a zeroed run with room for the state of TYPE (NULL: for none). engine_run_release() takes
+ * it back. */
 struct run *engine_run_obtain(struct engine *engine, const struct check_type *type);
 void engine_run_release(struct run *run);
 /* A download has ended: the checks that wait for one are evaluated again. */

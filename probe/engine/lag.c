@@ -7,7 +7,8 @@
 #include "quorate/limits.h"
 
 #define TICK_US 50000
-/* A check that waits for its timeout needs fewer ticks: a delay can be missed only if it is below this part of the check's time. */
+/* A check that waits for its timeout needs fewer ticks: a delay can be missed only if it is below
+ * this part of the check's time. */
 #define TICK_PART 10
 
 static void note(struct lag *lag, int64_t now_us)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Remembers the addresses that the names of a check resolved to. A result lists them only if it
- * failed or was slow. The coordinator can then distinguish a changed DNS record from another address of
- * the same pool.
+ * failed or was slow. The coordinator can then distinguish a changed DNS record from another
+ * address of the same pool.
  */
 #ifndef QUORATE_PROBE_LOOKUPS_H
 #define QUORATE_PROBE_LOOKUPS_H

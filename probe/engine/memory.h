@@ -9,8 +9,11 @@
 
 #include "quorate/monitor.h"
 
-/* The smallest memory limit of the control groups that this process is in (MemoryMax= of its unit,
- * or a container's), in bytes; INT64_MAX when there is none. ROOT is "", or a directory that replaces / in tests. */
+/*
+ * The smallest memory limit of the control groups that this process is in (MemoryMax= of its unit,
+ * or a container's), in bytes; INT64_MAX when there is none. ROOT is "", or a directory that
+ * replaces / in tests.
+ */
 int64_t memory_limit(const char *root);
 /* The part of LIMIT_BYTES that is left for running checks, beside the program and so many scheduled
  * MONITORS. */

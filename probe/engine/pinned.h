@@ -6,7 +6,8 @@
 
 #include "probe/engine/check.h"
 
-/* Whether CHECK has to reach the target at one address, and HOST is the target's host. If so, FOUND receives it. */
+/* Whether CHECK has to reach the target at one address, and HOST is the target's host. If so, FOUND
+ * receives it. */
 bool check_pinned(const struct check *check, const char *host, struct addresses *found);
 
 #endif

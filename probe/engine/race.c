@@ -30,8 +30,11 @@ static int count_pending(const struct race *race)
 
 /* ---- failures */
 
-/* The failure with the highest rank is reported. An address that the probe could not check may work, so the others are
- * no evidence of an outage. An address that this probe can never reach does not count. */
+/*
+ * The failure with the highest rank is reported. An address that the probe could not check may
+ * work, so the others are no evidence of an outage. An address that this probe can never reach does
+ * not count.
+ */
 static int rank_of(enum reason reason)
 {
 	if (reason == REASON_INTERNAL_NETWORK)
@@ -130,7 +133,8 @@ void race_win(struct race_attempt *a)
 	timer_stop(&race->next);
 	for (int i = 0; i < a->index; i++)
 		give_up(race->attempt[i]);
-	/* An attempt that started after the winner has had less time, and is not reported as a timeout. */
+	/* An attempt that started after the winner has had less time, and is not reported as a
+	 * timeout. */
 	for (int i = a->index + 1; i < race->started; i++)
 		stop_attempt(race->attempt[i]);
 	race->lost_us = a->began_at_us - race->attempt[0]->began_at_us;
@@ -150,7 +154,8 @@ static void make_room(struct race *race, int family)
 				give_up(race->attempt[i]);
 }
 
-/* The delay is shorter than WANTED_US if the last address would otherwise not be tried before the deadline. */
+/* The delay is shorter than WANTED_US if the last address would otherwise not be tried before the
+ * deadline. */
 static void schedule_next(struct race *race, int64_t wanted_us)
 {
 	if (race->started == race->n || race->winner != NULL || race->delay_us == 0)

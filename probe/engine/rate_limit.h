@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Limits of checks per second, for the engine: one for all checks, and one for each host that targets name.
- * Token buckets that hold the tokens of one second.
+ * Limits of checks per second, for the engine: one for all checks, and one for each host that
+ * targets name. Token buckets that hold the tokens of one second.
  */
 #ifndef QUORATE_PROBE_RATE_LIMIT_H
 #define QUORATE_PROBE_RATE_LIMIT_H
@@ -23,13 +23,14 @@ struct rate rate_of(int64_t per_second);
 struct bucket {
 	int64_t full_at_us; /* the instant at which all tokens will be back */
 };
-/* The instant of the next token, for a bucket that is filled at RATE; NOW_US if there is one already. */
+/* The instant of the next token, for a bucket that is filled at RATE; NOW_US if there is one
+ * already. */
 int64_t bucket_next_us(const struct bucket *b, const struct rate *rate, int64_t now_us);
 /* Takes a token; to be called at the instant of bucket_next_us(). */
 void bucket_take(struct bucket *b, const struct rate *rate, int64_t now_us);
 
-/* The buckets of one host. Confirmation rounds have one of their own, so that a schedule which uses up the
- * limit does not delay the confirmation of an outage. */
+/* The buckets of one host. Confirmation rounds have one of their own, so that a schedule which uses
+ * up the limit does not delay the confirmation of an outage. */
 struct buckets {
 	struct bucket scheduled, confirming;
 };
@@ -45,7 +46,8 @@ struct host_limits {
 	uint64_t epoch;
 };
 
-/* The host that the target of one monitor names, in lower case. It remembers where its buckets are. */
+/* The host that the target of one monitor names, in lower case. It remembers where its buckets
+ * are. */
 struct place {
 	struct buckets *buckets; /* valid while EPOCH is that of the table */
 	uint64_t epoch;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * How credentials are found: each string of a result is decoded in several ways (literally, percent-decoded, as JSON or HTML). Such a reading is a list of bytes, each with its position in the string. Wherever several bytes in a row are part of a credential ("needle"), their positions are
- * marked, and what was marked in any reading is replaced.
+ * How credentials are found: each string of a result is decoded in several ways (literally,
+ * percent-decoded, as JSON or HTML). Such a reading is a list of bytes, each with its position in
+ * the string. Wherever several bytes in a row are part of a credential ("needle"), their positions
+ * are marked, and what was marked in any reading is replaced.
  */
 #include "probe/engine/redact.h"
 
@@ -151,7 +153,8 @@ static void collect(void *arg, const struct credential_place *at)
 {
 	struct needles *needles = arg;
 	const char *value = *at->value;
-	/* The key of a client certificate is never sent, and parts of its PEM text occur in every certificate. */
+	/* The key of a client certificate is never sent, and parts of its PEM text occur in every
+	 * certificate. */
 	if (value == NULL || strcmp(at->field->name, "client_certificate") == 0)
 		return;
 	if (at->secret != NULL || (at->field->flags & FIELD_SECRET) != 0 ||

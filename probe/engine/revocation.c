@@ -48,7 +48,8 @@ static void downloaded_cb(void *arg, struct job *job, struct result *result)
 	engine_resume_waiting(engine);
 }
 
-/* The download uses the proxy of the monitor that needs the list, since there may be no direct route. */
+/* The download uses the proxy of the monitor that needs the list, since there may be no direct
+ * route. */
 static void download(const struct check *check, struct crl_source *source, const char *url)
 {
 	struct engine *engine = check->engine;

@@ -32,8 +32,9 @@ static struct seen_hash hash_of(const void *data, size_t n)
 }
 
 /*
- * A weak password could be guessed from the hash of a response that echoes it, so credentials are hidden first. Tokens that the
- * check has learned are not: they are strong, and differ between probes, whose hashes would then differ too.
+ * A weak password could be guessed from the hash of a response that echoes it, so credentials are
+ * hidden first. Tokens that the check has learned are not: they are strong, and differ between
+ * probes, whose hashes would then differ too.
  */
 static struct seen_hash hash_without_secrets(const struct check *check, const char *data, size_t n)
 {
@@ -69,7 +70,8 @@ static void set(struct check *check, struct seen_hash hash, char *take)
 void same_record(struct check *check, const char *data, size_t n)
 {
 	struct seen_hash hash = hash_without_secrets(check, data, n);
-	/* Credentials are hidden before the cut, which could leave too little of one to be recognized. */
+	/* Credentials are hidden before the cut, which could leave too little of one to be
+	 * recognized. */
 	char *head = utf8_clean(data, n, REDACTED_MAX_BYTES);
 
 	redact_words(&head, check->monitor, &check->learned);
@@ -100,7 +102,8 @@ void same_record_unavailable(struct check *check, const char *why)
 
 /* ---- certificates */
 
-/* The form of curl's --pinnedpubkey. It stays the same when a certificate is renewed with its key. */
+/* The form of curl's --pinnedpubkey. It stays the same when a certificate is renewed with its
+ * key. */
 static void record_public_key(struct check *check, const X509 *leaf)
 {
 	unsigned char *der = NULL, digest[SHA256_DIGEST_LENGTH];
@@ -116,7 +119,8 @@ static void record_public_key(struct check *check, const X509 *leaf)
 	OPENSSL_free(der);
 }
 
-/* A CA such as Let's Encrypt signs with several certificates in turn, which have only the organization in common. */
+/* A CA such as Let's Encrypt signs with several certificates in turn, which have only the
+ * organization in common. */
 static void record_issuer(struct check *check, const X509 *leaf)
 {
 	const X509_NAME *name = X509_get_issuer_name(leaf);

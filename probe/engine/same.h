@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Puts the value of expect.same into a result: its hash, and its beginning for display. Check types supply the value. Recording it never changes the verdict. All probes must hash a value alike,
+ * Puts the value of expect.same into a result: its hash, and its beginning for display. Check types
+ * supply the value. Recording it never changes the verdict. All probes must hash a value alike,
  * whatever their release, so the input of the hash is part of the protocol.
  */
 #ifndef QUORATE_PROBE_SAME_H
@@ -21,9 +22,11 @@ void same_record_unavailable(struct check *check, const char *why);
 /* Records the key or the issuer of the peer's certificate, if the monitor compares one of them. */
 void same_record_certificate(struct check *check, const SSL *ssl);
 
-/* Combines the values of the N parts of a check, and leaves the outcome in *OUT. The parts lose theirs. */
+/* Combines the values of the N parts of a check, and leaves the outcome in *OUT. The parts lose
+ * theirs. */
 void same_merge(struct result *const *part, int n, struct seen_value *out);
-/* Finalizes R, which has a value: a failed check drops the value, and a successful one shows it in its detail. */
+/* Finalizes R, which has a value: a failed check drops the value, and a successful one shows it in
+ * its detail. */
 void same_conclude(struct result *r);
 
 #endif

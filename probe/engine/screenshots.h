@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The screenshot of each monitor's last failed browser check, until the coordinator asks for it. They are kept in memory only,
- * and the oldest ones are dropped when they exceed SCREENSHOTS_MAX_BYTES together.
+ * The screenshot of each monitor's last failed browser check, until the coordinator asks for it.
+ * They are kept in memory only, and the oldest ones are dropped when they exceed
+ * SCREENSHOTS_MAX_BYTES together.
  */
 #ifndef QUORATE_PROBE_SCREENSHOTS_H
 #define QUORATE_PROBE_SCREENSHOTS_H
@@ -23,8 +24,8 @@ struct screenshot {
 	unsigned char jpeg[];
 };
 
-/* Replaces the screenshot of MONITOR with a copy of JPEG. With NULL, with more than PICTURE_MAX_BYTES, or with data that is
- * not a JPEG, the monitor has none afterwards. */
+/* Replaces the screenshot of MONITOR with a copy of JPEG. With NULL, with more than
+ * PICTURE_MAX_BYTES, or with data that is not a JPEG, the monitor has none afterwards. */
 void screenshots_set(
 	struct engine *engine, const struct id *monitor, const void *jpeg, size_t size_bytes);
 /* The result is borrowed until the next screenshots_set(). NULL: there is none. */

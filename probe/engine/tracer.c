@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Invariant: hops beyond `end` are meaningless, since a nearer one is the host itself or has rejected the packets. */
+/* Invariant: hops beyond `end` are meaningless, since a nearer one is the host itself or has
+ * rejected the packets. */
 #include "probe/engine/tracer.h"
 
 #include "probe/engine/check.h"

@@ -14,7 +14,8 @@
 struct engine;
 struct tracer;
 
-/* Receives a finished TRACE. The callee may take ownership of the content, and zeroes *TRACE then; what is left is freed. */
+/* Receives a finished TRACE. The callee may take ownership of the content, and zeroes *TRACE then;
+ * what is left is freed. */
 typedef void (*tracer_done_fn)(void *arg, struct trace *trace);
 
 /* ENGINE is borrowed: its resolver, its address policy and its ping sockets are used. */

@@ -9,8 +9,8 @@
 
 #include <stdint.h>
 
-#define USUAL_TIME_LATE_MIN_US                                                                     \
-	1500000 /* a lost packet is sent again after a second, which is no sign of an outage */
+/* A lost packet is sent again after a second, which is no sign of an outage. */
+#define USUAL_TIME_LATE_MIN_US 1500000
 
 /* Mean and deviation, smoothed as TCP does it for round trips (RFC 6298). */
 struct usual_time {

@@ -66,7 +66,8 @@ static const struct charset *set_of(const struct http_body *b)
 	return b->late_set != NULL ? b->late_set : charset_of(b->type, b->head, b->head_bytes);
 }
 
-/* Begins a search with the first N bytes of the body. Returns NULL if the character set cannot be converted. */
+/* Begins a search with the first N bytes of the body. Returns NULL if the character set cannot be
+ * converted. */
 static struct http_search *search_from(const struct http_body *b, const char *data, size_t n)
 {
 	struct http_search *s = http_search_new(b->expect, set_of(b), charset_is_markup(b->type));
@@ -161,7 +162,8 @@ static bool feed_body(struct http_body *b, const char *data, size_t n)
 	do {
 		size_t left = b->max_bytes - b->bytes, part = n < left ? n : left;
 
-		/* Strings are cheap to decide at each piece; the other expectations read the whole body again. */
+		/* Strings are cheap to decide at each piece; the other expectations read the whole
+		 * body again. */
 		if (b->extended && (b->needs_whole ? !borrow(b, part) : http_body_is_decided(b)))
 			return false;
 		add(b, data, part);

@@ -17,7 +17,8 @@
 
 #define SHOWN_MAX    80
 #define NUMBER_BYTES 64 /* length of a number as text */
-/* Processor time for the rules of expect.json, each of which reads the whole body while other checks wait. */
+/* Processor time for the rules of expect.json, each of which reads the whole body while other
+ * checks wait. */
 #define JSON_BUDGET_US 1000000
 
 /* ---- texts and patterns */

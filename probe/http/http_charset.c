@@ -269,7 +269,8 @@ struct charset_reader {
 
 struct charset_reader *charset_reader_new(const struct charset *set)
 {
-	/* One converter of each set stays open, because loading its module takes longer than converting a page. */
+	/* One converter of each set stays open, because loading its module takes longer than
+	 * converting a page. */
 	static iconv_t loaded[ARRAY_LEN(sets)];
 	if (loaded[set - sets] == (iconv_t)0)
 		loaded[set - sets] = iconv_open("UTF-8", set->iconv);
@@ -332,9 +333,11 @@ static void convert(struct charset_reader *r, char *in, size_t n, struct buf *ou
 	memcpy(r->waiting, in, r->n_waiting);
 }
 
-/* Converts ISO-2022-JP to EUC-JP, which has the same characters in eight bits. OUT has room for 2 *
- * N + 1 bytes. Returns the length. This is needed because iconv's ISO-2022-JP lacks half-width letters
- * and the characters that Windows has added, which browsers can read. */
+/*
+ * Converts ISO-2022-JP to EUC-JP, which has the same characters in eight bits. OUT has room for 2 *
+ * N + 1 bytes. Returns the length. This is needed because iconv's ISO-2022-JP lacks half-width
+ * letters and the characters that Windows has added, which browsers can read.
+ */
 static size_t iso2022_to_euc(struct charset_reader *r, const char *data, size_t n, char *out)
 {
 	size_t length = 0;

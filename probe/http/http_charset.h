@@ -18,7 +18,8 @@
 
 struct charset; /* static; NULL means UTF-8 */
 
-/* The character set of a body that begins with the N bytes at HEAD. TYPE is the Content-Type of the response; NULL: there is none. */
+/* The character set of a body that begins with the N bytes at HEAD. TYPE is the Content-Type of the
+ * response; NULL: there is none. */
 const struct charset *charset_of(const char *type, const char *head, size_t n);
 /* Whether the body is markup whose set is declared neither in TYPE nor in the N bytes at HEAD. */
 bool charset_is_undeclared(const char *type, const char *head, size_t n);
@@ -35,11 +36,12 @@ bool charset_needs_no_conversion(const struct charset *set, const char *data, si
 MUST_CHECK int charset_decode(
 	const struct charset *set, const char *data, size_t n, struct buf *out);
 
-/* The same conversion for a body that arrives in pieces. Returns NULL if this machine cannot convert from SET. */
+/* The same conversion for a body that arrives in pieces. Returns NULL if this machine cannot
+ * convert from SET. */
 struct charset_reader *charset_reader_new(const struct charset *set);
 void charset_reader_free(struct charset_reader *r);
-/* Adds the text of the N bytes at DATA to OUT, which needs room for CHARSET_GROWTH * (N + 16) bytes. An incomplete character
- * waits for the next piece, unless this is the LAST one. */
+/* Adds the text of the N bytes at DATA to OUT, which needs room for CHARSET_GROWTH * (N + 16)
+ * bytes. An incomplete character waits for the next piece, unless this is the LAST one. */
 void charset_reader_feed(
 	struct charset_reader *r, const char *data, size_t n, bool last, struct buf *out);
 /* Whether the output so far is to be ignored, because the body is not in the declared set. */

@@ -54,8 +54,8 @@ void http_coding_explain(const struct http_hop *hop, char detail[RESULT_DETAIL_M
 		http_decoder_error(hop->decoder));
 }
 
-/* With request.compression, an uncompressed body has this size too, because the coordinator could not otherwise distinguish its result from
- * that of an older probe. */
+/* With request.compression, an uncompressed body has this size too, because the coordinator could
+ * not otherwise distinguish its result from that of an older probe. */
 int64_t http_coding_decoded_bytes(const struct http_hop *hop)
 {
 	bool applies =

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* libcurl does not say which cookies it will send, so the rules of RFC 6265, section 5.4, are applied here too. */
+/* libcurl does not say which cookies it will send, so the rules of RFC 6265, section 5.4, are
+ * applied here too. */
 #include "probe/http/http_cookies.h"
 
 #include "proto/base/clock.h"
@@ -112,7 +113,8 @@ char *http_cookies_not_replaced(
 {
 	char *rest = mem_alloc(strlen(stated) + 1), *end = rest;
 	while (*stated != '\0') {
-		/* Each cookie keeps the separator before it, so a header without a replaced one stays as it was written. */
+		/* Each cookie keeps the separator before it, so a header without a replaced one
+		 * stays as it was written. */
 		size_t gap = strspn(stated, "; \t"), n = gap + strcspn(stated + gap, ";");
 		size_t skipped = end == rest ? gap : 0;
 		if (!is_replaced(stated + gap, jar, request))

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The cookies that a site has set, as libcurl lists them, and those that a monitor sets in a header. */
+/* The cookies that a site has set, as libcurl lists them, and those that a monitor sets in a
+ * header. */
 #ifndef QUORATE_PROBE_HTTP_COOKIES_H
 #define QUORATE_PROBE_HTTP_COOKIES_H
 
@@ -26,10 +27,12 @@ struct cookie_request {
 	bool https;
 };
 
-/* The value of a Cookie header with the *N cookies of JAR that belong to REQUEST. The caller frees it. NULL: it has more than MAX_BYTES. */
+/* The value of a Cookie header with the *N cookies of JAR that belong to REQUEST. The caller frees
+ * it. NULL: it has more than MAX_BYTES. */
 char *http_cookies_header(const struct curl_slist *jar, const struct cookie_request *request,
 	size_t max_bytes, size_t *n);
-/* STATED, the value of a Cookie header, without the cookies that one of JAR replaces in REQUEST. The caller frees it. */
+/* STATED, the value of a Cookie header, without the cookies that one of JAR replaces in REQUEST.
+ * The caller frees it. */
 char *http_cookies_not_replaced(
 	const char *stated, const struct curl_slist *jar, const struct cookie_request *request);
 

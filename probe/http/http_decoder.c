@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* One stage per coding. The coding that was applied last is the last stage, and gets the data first. */
+/* One stage per coding. The coding that was applied last is the last stage, and gets the data
+ * first. */
 #include "probe/http/http_decoder.h"
 
 #include "proto/base/mem.h"
@@ -22,7 +23,8 @@ enum coding { NO_CODING, GZIP, DEFLATE, BROTLI, ZSTD, UNSUPPORTED };
 struct stage {
 	enum coding coding;
 	bool started, ended;
-	bool has_member; /* a member of gzip is complete, and more may follow (RFC 1952, section 2.2) */
+	/* A member of gzip is complete, and more may follow (RFC 1952, section 2.2). */
+	bool has_member;
 	size_t output_bytes;
 	z_stream zlib;
 	BrotliDecoderState *brotli;
@@ -48,7 +50,8 @@ struct flow {
 
 /* ---- the header */
 
-/* Returns the next coding of IANA's registry in *VALUE, and advances past it. Other words are skipped. */
+/* Returns the next coding of IANA's registry in *VALUE, and advances past it. Other words are
+ * skipped. */
 static enum coding next_coding(const char **value)
 {
 	static const struct {
@@ -105,7 +108,8 @@ static void start(struct stage *s, uint8_t first)
 		s->zstd = ZSTD_createDStream();
 		ensure(s->zstd != NULL);
 	} else {
-		/* Some servers send deflate without the header of RFC 1950, whose first byte is 0x08 to 0x78. */
+		/* Some servers send deflate without the header of RFC 1950, whose first byte is
+		 * 0x08 to 0x78. */
 		bool raw = s->coding == DEFLATE && (first & 0x8f) != Z_DEFLATED;
 		int rc = inflateInit2(
 			&s->zlib, raw ? -MAX_WBITS : MAX_WBITS + 32 /* either header */);

@@ -104,7 +104,8 @@ bool http_early_is_complete(const struct http_hop *hop, CURLcode code)
 	return status == 204 || received == length;
 }
 
-/* The request has not reached the application. Node.js 18 sends status 403 in place of the alert. */
+/* The request has not reached the application. Node.js 18 sends status 403 in place of the
+ * alert. */
 static bool rejects_http1(const struct http_hop *hop)
 {
 	return !hop->reused && (hop->cert.alert_received == TLS1_AD_NO_APPLICATION_PROTOCOL ||

@@ -2,9 +2,10 @@
 /*
  * Responses that are complete for a browser while libcurl still waits:
  *
- * - Browsers do not wait for the body of a redirect. It gets a short time here, because a complete transfer keeps its
- *   connection for the next request, and does not end it with a reset.
- * - With "Transfer-Encoding: identity" or "none", libcurl 7.88 ignores the Content-Length and reads until the server closes.
+ * - Browsers do not wait for the body of a redirect. It gets a short time here, because a complete
+ *   transfer keeps its connection for the next request, and does not end it with a reset.
+ * - With "Transfer-Encoding: identity" or "none", libcurl 7.88 ignores the Content-Length and reads
+ *   until the server closes.
  */
 #include "probe/http/http_hop.h"
 

@@ -105,7 +105,8 @@ char *http_hop_header(const struct http_hop *hop, const char *name)
 	return value;
 }
 
-/* Browsers drop the tabs of a URL, and read a backslash before its query as a slash (URL Standard, section 4.4). */
+/* Browsers drop the tabs of a URL, and read a backslash before its query as a slash (URL Standard,
+ * section 4.4). */
 static void keep_location(struct http_hop *hop, const char *value)
 {
 	size_t query = strcspn(value, "?#"), n = 0;
@@ -140,7 +141,8 @@ void http_hop_keep_facts(struct http_hop *hop, int64_t ended_at_us)
 
 /* ---- libcurl's errors */
 
-/* CURLE_TOO_LARGE of libcurl 8.6. A program may run with a newer library than its headers came from. */
+/* CURLE_TOO_LARGE of libcurl 8.6. A program may run with a newer library than its headers came
+ * from. */
 #define CODE_TOO_LARGE 100
 
 CURLcode http_hop_settle_body(struct http_hop *hop, CURLcode code)
@@ -205,14 +207,15 @@ bool http_hop_tls_failed(const struct http_hop *hop, CURLcode code)
 	       (code == CURLE_RECV_ERROR || code == CURLE_SEND_ERROR || code == CURLE_GOT_NOTHING);
 }
 
-/* Undocumented: which code and message libcurl gives for which invalid response. Test: hostile_peers_end_in_time in
- * check_http_test.c. */
+/* Undocumented: which code and message libcurl gives for which invalid response. Test:
+ * hostile_peers_end_in_time in check_http_test.c. */
 static enum reason reason_of_code(const struct http_hop *hop, CURLcode code)
 {
 	switch (code) {
 	case CURLE_OK:
 		return REASON_OK;
-	case CURLE_COULDNT_CONNECT: /* reset before libcurl got the socket, or a second connection has failed */
+	/* reset before libcurl got the socket, or a second connection has failed */
+	case CURLE_COULDNT_CONNECT:
 		return reason_of_errno(hop, REASON_TCP_FAILED);
 	case CURLE_OPERATION_TIMEDOUT:
 		return http_hop_timed_out(hop);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Gives a request its cookies. libcurl keeps them, but silently sends no more than 150, and 8,190 bytes; in 7.88 the URL counts too.
- * For a request that could reach these limits, its store is emptied, and it gets the cookies as one string, which has no limit. They
- * are put back before it reads the response's headers, so that those can change and delete them.
+ * Gives a request its cookies. libcurl keeps them, but silently sends no more than 150, and
+ * 8,190 bytes; in 7.88 the URL counts too. For a request that could reach these limits, its store
+ * is emptied, and it gets the cookies as one string, which has no limit. They are put back before
+ * it reads the response's headers, so that those can change and delete them.
  */
 #include "probe/http/http_hop.h"
 

@@ -44,7 +44,8 @@ static enum pattern_found match(const char *regex, const char *text, int64_t *le
 	return found;
 }
 
-/* Servers write "text/html; charset=UTF-8" and "text/html;charset=utf-8" (RFC 9110, section 8.3.1). */
+/* Servers write "text/html; charset=UTF-8" and "text/html;charset=utf-8" (RFC 9110, section
+ * 8.3.1). */
 static bool same_type(const char *a, const char *b)
 {
 	for (;; a++, b++) {
@@ -137,7 +138,8 @@ static void apply_value_thresholds(
 			above ? "up" : "down");
 }
 
-/* The body of a redirect is rarely the one that a monitor's author had in mind. The note comes first, so it is never cut off. */
+/* The body of a redirect is rarely the one that a monitor's author had in mind. The note comes
+ * first, so it is never cut off. */
 static void note_redirect(const struct http_hop *hop, char *detail)
 {
 	char finding[RESULT_DETAIL_MAX_BYTES];

@@ -2,8 +2,9 @@
 /*
  * Requests through an HTTP proxy, which must be configured in the probe's configuration. For https,
  * WebSocket and gRPC the proxy gets a CONNECT, for http the request itself. Only the proxy may know
- * the name of the target. If the probe can find its addresses, or the URL has one, the address policy
- * is applied before anything is sent. The addresses of the proxy itself need no permission, because the configuration names it.
+ * the name of the target. If the probe can find its addresses, or the URL has one, the address
+ * policy is applied before anything is sent. The addresses of the proxy itself need no permission,
+ * because the configuration names it.
  */
 #include "probe/http/http_hop.h"
 #include "proto/base/mem.h"
@@ -80,7 +81,8 @@ static bool header_contains(const struct http_hop *hop, const char *name, const 
 	return found;
 }
 
-/* Whether Via has several entries. A comma in a comment counts too, which errs towards the target's response. */
+/* Whether Via has several entries. A comma in a comment counts too, which errs towards the target's
+ * response. */
 static bool has_several_proxies(const struct http_hop *hop)
 {
 	struct curl_header *via;
@@ -88,8 +90,11 @@ static bool has_several_proxies(const struct http_hop *hop)
 	       (via->amount > 1 || strchr(via->value, ',') != NULL);
 }
 
-/* For plain http, only headers distinguish an error of the proxy from a response of the target: that of RFC 9209, or those of
- * Squid and Tinyproxy. After several proxies they may come from the target's own reverse proxy. */
+/*
+ * For plain http, only headers distinguish an error of the proxy from a response of the target:
+ * that of RFC 9209, or those of Squid and Tinyproxy. After several proxies they may come from the
+ * target's own reverse proxy.
+ */
 static bool is_error_of_proxy(const struct http_hop *hop)
 {
 	return hop->status >= 400 && !has_several_proxies(hop) &&

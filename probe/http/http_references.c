@@ -93,8 +93,11 @@ static size_t blank_length(const char *at, size_t left)
 	return left >= 3 && memcmp(at, narrow, 3) == 0 ? 3 : 0;
 }
 
-/* Reads a reference, or, if READER (the text as a reader sees it), also a no-break space, at AT, where LEFT bytes remain. Returns its length, and
- * in OUT the character that it stands for, with *N bytes. 0: there is none. */
+/*
+ * Reads a reference, or, if READER (the text as a reader sees it), also a no-break space, at AT,
+ * where LEFT bytes remain. Returns its length, and in OUT the character that it stands for, with *N
+ * bytes. 0: there is none.
+ */
 static size_t read_reference(const char *at, size_t left, bool reader, char out[4], size_t *n)
 {
 	*n = 1;

@@ -10,15 +10,15 @@
 #include <string.h>
 #include <strings.h>
 
-/* The receive buffer where HTTP/2 is impossible. Without TLS, only its size limits what a response can make the probe
- * parse and decompress before other checks have a turn. */
+/* The receive buffer where HTTP/2 is impossible. Without TLS, only its size limits what a response
+ * can make the probe parse and decompress before other checks have a turn. */
 #define HTTP1_READ_BYTES 2048L
 
 /* The range that libcurl accepts; its default is 64 KiB. */
 #define UPLOAD_BUFFER_MIN 16384
 #define UPLOAD_BUFFER_MAX 2097152
-#define HEAD_BYTES_MORE                                                                            \
-	12288 /* for what libcurl adds to a request, such as 8,190 bytes of cookies */
+/* For what libcurl adds to a request, such as 8,190 bytes of cookies. */
+#define HEAD_BYTES_MORE 12288
 
 /* ---- headers */
 
@@ -179,7 +179,8 @@ static size_t length_of(const char *text)
 	return text != NULL ? strlen(text) : 0;
 }
 
-/* The most that the URL and the login take in a request. A digest login repeats the URL, and Base64 enlarges the others. */
+/* The most that the URL and the login take in a request. A digest login repeats the URL, and Base64
+ * enlarges the others. */
 static size_t url_and_login_bytes(const struct http_hop *hop)
 {
 	const struct auth *auth = &hop->check->monitor->request->auth;
@@ -187,8 +188,8 @@ static size_t url_and_login_bytes(const struct http_hop *hop)
 	       (strlen(hop->request.url) + length_of(auth->user) + length_of(auth->password.value));
 }
 
-/* libcurl 7.88 and 8.5 stop sending a request without a body if the rest of its head does not fit into the upload buffer.
- * Each TLS transfer has such a buffer, so it is no larger than needed. */
+/* libcurl 7.88 and 8.5 stop sending a request without a body if the rest of its head does not fit
+ * into the upload buffer. Each TLS transfer has such a buffer, so it is no larger than needed. */
 static void set_upload_buffer(struct http_hop *hop, size_t cookie_bytes)
 {
 	size_t n = HEAD_BYTES_MORE + url_and_login_bytes(hop) + cookie_bytes;

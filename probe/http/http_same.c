@@ -30,7 +30,8 @@ static void record_header_value(struct check *check, const struct http_hop *hop,
 	buf_clear(&all);
 }
 
-/* Servers differ in escapes, white space and the order of members. A body that is not JSON does not have the member. */
+/* Servers differ in escapes, white space and the order of members. A body that is not JSON does not
+ * have the member. */
 static void record_json_value(struct check *check, const char *text, size_t n, const char *pointer)
 {
 	struct http_json_value found;

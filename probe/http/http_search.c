@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A body has up to four readings: as it arrives and converted to UTF-8, each with and without its references. Whether the
- * declared character set is true shows only at the end, so both forms are searched.
+ * A body has up to four readings: as it arrives and converted to UTF-8, each with and without its
+ * references. Whether the declared character set is true shows only at the end, so both forms are
+ * searched.
  */
 #include "probe/http/http_search.h"
 
@@ -20,8 +21,8 @@ _Static_assert(2 * PATTERNS_MAX <= 32, "a bit per string");
 
 /* The body as UTF-8, in one of its two forms. */
 struct text {
-	/* The end of the text so far, because a string may be divided between two pieces: as it is written, and with characters
-	 * in place of references. */
+	/* The end of the text so far, because a string may be divided between two pieces: as it is
+	 * written, and with characters in place of references. */
 	struct buf written, visible;
 	struct buf pending; /* not in `visible` yet, because a reference may be incomplete */
 	uint32_t found;

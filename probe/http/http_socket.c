@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * The socket of a transfer. libcurl opens none itself: it gets the one that the connector has connected. So it cannot
- * bypass the address policy, and all received bytes can be counted.
+ * The socket of a transfer. libcurl opens none itself: it gets the one that the connector has
+ * connected. So it cannot bypass the address policy, and all received bytes can be counted.
  *
- * A socket can outlive its hop: a journey keeps it for the next step, and libcurl 8.9 and later closes connections in the
- * background. So the callback that closes it gets no pointer to a hop, and finds the current one by the descriptor.
+ * A socket can outlive its hop: a journey keeps it for the next step, and libcurl 8.9 and later
+ * closes connections in the background. So the callback that closes it gets no pointer to a hop,
+ * and finds the current one by the descriptor.
  */
 #include "probe/http/http_hop.h"
 #include "proto/base/clock.h"
@@ -16,12 +17,15 @@
 #include <string.h>
 #include <unistd.h>
 
-/* In one turn of the loop. libcurl delivers every chunk by itself, and would deliver 30,000 chunks of one
- * byte before other checks have a turn. Ordinary bodies have a hundred pieces in a turn. */
+/* In one turn of the loop. libcurl delivers every chunk by itself, and would deliver 30,000 chunks
+ * of one byte before other checks have a turn. Ordinary bodies have a hundred pieces in a turn. */
 #define PIECES_MAX 2000
 
-/* libcurl 7.88 does not notice the end of a response by HTTP/2 that comes before the request's body is
- * sent, and may stop with the rest of a body in its own buffer. So it is made to process the transfer again at this interval. */
+/*
+ * libcurl 7.88 does not notice the end of a response by HTTP/2 that comes before the request's body
+ * is sent, and may stop with the rest of a body in its own buffer. So it is made to process the
+ * transfer again at this interval.
+ */
 #define RESUME_INTERVAL_US 50000
 
 /* Who uses an open socket; both are NULL if nobody does. */
@@ -32,8 +36,8 @@ struct user {
 static struct user *users; /* indexed by the descriptor */
 static size_t n_users;
 
-/* libcurl would wait 2 s or longer for the server's close_notify, with a descriptor that no check accounts for. After this
- * call, it reads the end of the stream instead, and closes the socket. */
+/* libcurl would wait 2 s or longer for the server's close_notify, with a descriptor that no check
+ * accounts for. After this call, it reads the end of the stream instead, and closes the socket. */
 static void end_connection(int fd)
 {
 	users[fd] = (struct user){0};
@@ -59,8 +63,8 @@ static void use(struct http_hop *hop, int fd)
 	users[fd] = (struct user){.hop = hop};
 }
 
-/* Opens another socket for the address that won, and for no other. libcurl connects it. This happens when the server
- * closes the connection between the two requests of a digest login. */
+/* Opens another socket for the address that won, and for no other. libcurl connects it. This
+ * happens when the server closes the connection between the two requests of a digest login. */
 static int open_again(struct http_hop *hop, const struct sockaddr *to)
 {
 	const struct sockaddr *won = hop->connector.to;
@@ -94,8 +98,11 @@ static curl_socket_t open_socket(
 	return hop->fd == -1 ? CURL_SOCKET_BAD : hop->fd;
 }
 
-/* libcurl 7.88 calls connect() nevertheless (its issue 10626). Linux lets that call succeed, because it is the first one
- * after a non-blocking connect() has completed. So nothing else may call connect() on the socket again. */
+/*
+ * libcurl 7.88 calls connect() nevertheless (its issue 10626). Linux lets that call succeed,
+ * because it is the first one after a non-blocking connect() has completed. So nothing else may
+ * call connect() on the socket again.
+ */
 static int prepare_socket(void *arg, curl_socket_t fd UNUSED, curlsocktype purpose UNUSED)
 {
 	const struct http_hop *hop = arg;
@@ -109,9 +116,11 @@ static bool speaks_http2(const struct http_hop *hop)
 	return version == CURL_HTTP_VERSION_2_0;
 }
 
-/* Ends a pause of the transfer, which makes libcurl process it at once. This is only possible outside of
- * its callbacks. A transfer by HTTP/2 may have no pause, so one has to begin first.
- * Undocumented: that a pause and its end have this effect at any stage. Test: grpc in tests/e2e. */
+/*
+ * Ends a pause of the transfer, which makes libcurl process it at once. This is only possible
+ * outside of its callbacks. A transfer by HTTP/2 may have no pause, so one has to begin first.
+ * Undocumented: that a pause and its end have this effect at any stage. Test: grpc in tests/e2e.
+ */
 static void resume_transfer(void *arg)
 {
 	struct http_hop *hop = arg;
@@ -130,8 +139,11 @@ static void resume_transfer(void *arg)
 	}
 }
 
-/* libcurl 7.88 delivers one buffer of the headers that it has received, and then waits for the socket, which may have
- * nothing more. The immediate retries are limited, because a newer libcurl may really be waiting for the server. */
+/*
+ * libcurl 7.88 delivers one buffer of the headers that it has received, and then waits for the
+ * socket, which may have nothing more. The immediate retries are limited, because a newer libcurl
+ * may really be waiting for the server.
+ */
 void http_socket_await_headers(struct http_hop *hop)
 {
 	hop->header_retries = HTTP_HEADER_BYTES_MAX / HTTP_READ_BYTES + 1;
@@ -189,8 +201,8 @@ void http_socket_free_shared(CURLSH *shared)
 	uintptr_t journey = (uintptr_t)shared;
 	if (shared == NULL)
 		return;
-	curl_share_cleanup(
-		shared); /* first, so that the idle connections send their close_notify */
+	/* first, so that the idle connections send their close_notify */
+	curl_share_cleanup(shared);
 	for (size_t fd = 0; fd < n_users; fd++)
 		if ((uintptr_t)users[fd].shared == journey)
 			end_connection((int)fd);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Responses that have no end: events, cameras, radio. Reading stops as soon as the rest cannot change the verdict.
+ * Responses that have no end: events, cameras, radio. Reading stops as soon as the rest cannot
+ * change the verdict.
  *
  * Only the media type distinguishes a stream from a page that stalls halfway, which is a failure.
  */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Explains responses that libcurl rejects although a browser may show them. libcurl has no options to accept them.
+ * Explains responses that libcurl rejects although a browser may show them. libcurl has no options
+ * to accept them.
  *
  * http_fallback.c repeats some of the requests that fail by HTTP/2.
  */
@@ -11,7 +12,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Whether the monitor's type has the option request.http_version, and could be a browser monitor instead. */
+/* Whether the monitor's type has the option request.http_version, and could be a browser monitor
+ * instead. */
 static bool is_of_page(const struct http_hop *hop)
 {
 	int type = hop->check->monitor->type;

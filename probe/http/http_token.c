@@ -56,7 +56,8 @@ void http_token_note(enum token_use *use, const struct http_hop *hop)
 	*use = now > *use ? now : *use;
 }
 
-/* The token stays in use meanwhile, so the check notices at once when the target accepts it again. */
+/* The token stays in use meanwhile, so the check notices at once when the target accepts it
+ * again. */
 static void reject(struct job *job)
 {
 	int64_t wait_ms = job->rejected_tokens == 0

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Access tokens by OAuth 2 client credentials (RFC 6749, section 4.4): a check sends the token of its monitor, and a probe requests a new one when it has none, or a minute before the old one expires.
+ * Access tokens by OAuth 2 client credentials (RFC 6749, section 4.4): a check sends the token of
+ * its monitor, and a probe requests a new one when it has none, or a minute before the old one
+ * expires.
  *
- * A token that the target rejects is replaced for the next check. If its successor is rejected too, a new token is unlikely
- * to help, so each further one is kept for longer. Some providers limit or bill the tokens of a client.
+ * A token that the target rejects is replaced for the next check. If its successor is rejected too,
+ * a new token is unlikely to help, so each further one is kept for longer. Some providers limit or
+ * bill the tokens of a client.
  */
 #ifndef QUORATE_PROBE_HTTP_TOKEN_H
 #define QUORATE_PROBE_HTTP_TOKEN_H

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Remembers the requests of a chain of redirects to find loops. A loop is the same request again,
- * with the same method, URL, body and cookies. The same URL alone is no loop: a form may respond to a POST with a redirect to itself, and a page that has set a cookie may redirect back.
+ * with the same method, URL, body and cookies. The same URL alone is no loop: a form may respond to
+ * a POST with a redirect to itself, and a page that has set a cookie may redirect back.
  */
 #ifndef QUORATE_PROBE_HTTP_TRAIL_H
 #define QUORATE_PROBE_HTTP_TRAIL_H

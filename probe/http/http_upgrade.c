@@ -22,7 +22,8 @@ static bool server_has_gone(const struct http_hop *hop)
 	return hop->fd != -1 && recv(hop->fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) == 0;
 }
 
-/* After the challenge of digest authentication, libcurl repeats the request, and asks for its data before the next status. */
+/* After the challenge of digest authentication, libcurl repeats the request, and asks for its data
+ * before the next status. */
 static bool stays_with_http(const struct http_hop *hop)
 {
 	long status = status_of(hop);
@@ -30,8 +31,8 @@ static bool stays_with_http(const struct http_hop *hop)
 	       (status != 401 || hop->check->monitor->request->auth.scheme != AUTH_DIGEST);
 }
 
-/* libcurl asks for more to send. There is nothing until the server has responded; and nothing at all if
- * it stays with HTTP, so that libcurl does not wait for the end of the request. */
+/* libcurl asks for more to send. There is nothing until the server has responded; and nothing at
+ * all if it stays with HTTP, so that libcurl does not wait for the end of the request. */
 static size_t send_more(char *out, size_t size, size_t n, void *arg)
 {
 	struct http_hop *hop = arg;
@@ -49,8 +50,8 @@ static size_t send_more(char *out, size_t size, size_t n, void *arg)
 	return CURL_READFUNC_ABORT;
 }
 
-/* Undocumented: after the status 101, libcurl continues an upload of unknown size and passes received bytes on as
- * the body. Test: websocket in tests/e2e. */
+/* Undocumented: after the status 101, libcurl continues an upload of unknown size and passes
+ * received bytes on as the body. Test: websocket in tests/e2e. */
 void http_upgrade_prepare(struct http_hop *hop)
 {
 	curl_easy_setopt(hop->easy, CURLOPT_UPLOAD, 1L);

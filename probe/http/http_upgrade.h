@@ -15,9 +15,11 @@
 struct http_upgrade {
 	/* Handles the N received bytes at DATA. N is 0 right after the upgrade. */
 	void (*receive)(void *arg, const char *data, size_t n);
-	/* Writes to OUT what has to be sent, at most ROOM bytes, and returns its length; 0: nothing. */
+	/* Writes to OUT what has to be sent, at most ROOM bytes, and returns its length; 0:
+	 * nothing. */
 	size_t (*send)(void *arg, char *out, size_t room);
-	/* Whether the exchange is complete and everything is sent. The request then ends, as if the server had ended it. */
+	/* Whether the exchange is complete and everything is sent. The request then ends, as if the
+	 * server had ended it. */
 	bool (*is_over)(void *arg);
 };
 

@@ -33,7 +33,8 @@ struct agent_hooks {
 	bool (*pins)(void *arg, const struct strings *pins);
 	/* The coordinator has sent the addresses of all coordinators. May be NULL. */
 	void (*addresses)(void *arg, const struct strings *addresses);
-	/* Returns the address of the door that the reports go to, borrowed, or NULL. May be NULL. */
+	/* Returns the address of the door that the reports go to, borrowed, or NULL. May be
+	 * NULL. */
 	const char *(*address)(void *arg);
 	/* STREAM has had no response for longer than a working coordinator needs, so the caller
 	 * should reconnect. May be NULL. */

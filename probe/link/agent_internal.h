@@ -51,7 +51,8 @@ struct agent {
 	struct picture picture[PICTURE_ORDERS_MAX]; /* each gets a report of its own */
 	size_t n_pictures;
 	bool sent_picture; /* with the last report */
-	/* Whether the next report confirms that the pins are stored, and whether the one in flight does. */
+	/* Whether the next report confirms that the pins are stored, and whether the one in flight
+	 * does. */
 	bool pins_kept, pins_said;
 	enum self_test self_test;
 	int64_t lag_us, clock_offset_ms;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Sends results: decides which report carries them, what the coordinator's response means for them, and
- * when they are written to the spool. Results that can still be votes go first, and old ones fill
- * the rest of the report.
+ * Sends results: decides which report carries them, what the coordinator's response means for them,
+ * and when they are written to the spool. Results that can still be votes go first, and old ones
+ * fill the rest of the report.
  */
 #include "probe/link/agent_internal.h"
 
@@ -20,11 +20,11 @@
 #define SEEN_RETRY_MS      5000
 /* After a report that exceeded the limits, which count by the second. */
 #define BUSY_PAUSE_MS 4000
-#define HISTORY_SLOW_MS                                                                            \
-	400 /* if the response takes longer, the next report has fewer old results */
-#define HISTORY_MIN   20
-#define SPOOL_TURN_MS 10 /* pause between two writes while there are more results */
-#define AGE_MAX_MS    (INT64_C(365) * 86400000) /* the coordinator's limit is a little higher */
+/* If the response takes longer, the next report has fewer old results. */
+#define HISTORY_SLOW_MS 400
+#define HISTORY_MIN     20
+#define SPOOL_TURN_MS   10 /* pause between two writes while there are more results */
+#define AGE_MAX_MS      (INT64_C(365) * 86400000) /* the coordinator's limit is a little higher */
 
 static void lower_to(int64_t *at_ms, int64_t candidate_at_ms)
 {
@@ -109,7 +109,8 @@ void agent_report_cb(void *arg)
 
 	size_t size_bytes = 0;
 	char *text;
-	/* A screenshot takes half of a message. It goes without results, and alternates with them. */
+	/* A screenshot takes half of a message. It goes without results, and alternates with
+	 * them. */
 	a->sent_picture = a->n_pictures > 0 && !a->sent_picture;
 	for (;;) {
 		a->batch = a->sent_picture ? 0
@@ -155,7 +156,8 @@ void agent_suspect(struct agent *a, const struct suspicion *s)
 		return;
 	struct suspicion *kept = &a->suspicion[a->n_suspicions++];
 	*kept = *s;
-	/* A probe that was frozen has waited for longer, and a coordinator would reject its whole report. */
+	/* A probe that was frozen has waited for longer, and a coordinator would reject its whole
+	 * report. */
 	if (kept->waited_ms > TIMEOUT_MAX_MS)
 		kept->waited_ms = TIMEOUT_MAX_MS;
 	agent_plan_report(a);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * There is one query for each name and address family. A common query would leave out a family that resolves slowly, and then an address of the coordinator could be checked. A query that is still
+ * There is one query for each name and address family. A common query would leave out a family that
+ * resolves slowly, and then an address of the coordinator could be checked. A query that is still
  * running at the next look-up is left alone.
  */
 #include "probe/link/coordinator_addresses.h"

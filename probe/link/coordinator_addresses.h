@@ -20,7 +20,7 @@ typedef void (*coordinator_addresses_fn)(void *arg, const struct sockaddr *addre
 struct coordinator_addresses *coordinator_addresses_new(struct loop *loop,
 	struct resolver *resolver, const struct strings *addresses, coordinator_addresses_fn found,
 	void *arg);
-void coordinator_addresses_free(
-	struct coordinator_addresses *w); /* accepts NULL; to be called before RESOLVER is freed */
+/* accepts NULL; to be called before RESOLVER is freed */
+void coordinator_addresses_free(struct coordinator_addresses *w);
 
 #endif

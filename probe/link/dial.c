@@ -84,7 +84,8 @@ static void set_trust(CURL *easy, const struct door_address *c)
 	struct buf pins;
 	write_pins(&pins, c);
 	long verify = c->pin.n && !c->ca ? 0 : 1;
-	if (!verify) { /* the link replaces this callback, since it offers its own protocol by ALPN */
+	/* The link replaces this callback, since it offers its own protocol by ALPN. */
+	if (!verify) {
 		curl_easy_setopt(easy, CURLOPT_SSL_ENABLE_ALPN, 0L);
 		curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, ask_for_pinned);
 		curl_easy_setopt(easy, CURLOPT_SSL_CTX_DATA, c);
@@ -272,8 +273,8 @@ struct dial *dial_start(struct curl_loop *cl, const struct dial_config *config, 
 	struct dial *d = mem_alloc(sizeof *d);
 	*d = (struct dial){.cl = cl, .easy = curl_easy_init(), .done = done, .arg = arg};
 	ensure(d->easy);
-	ensure(dial_set(d->easy, config, address, "/", &d->scratch) ==
-		0); /* cannot fail, since the schema has checked the address */
+	/* cannot fail, since the schema has checked the address */
+	ensure(dial_set(d->easy, config, address, "/", &d->scratch) == 0);
 	curl_easy_setopt(d->easy, CURLOPT_CONNECT_ONLY, 1L);
 	curl_easy_setopt(d->easy, CURLOPT_FRESH_CONNECT, 1L);
 	curl_easy_setopt(d->easy, CURLOPT_ERRORBUFFER, d->error);

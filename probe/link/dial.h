@@ -32,7 +32,8 @@ struct dial_config { /* borrowed as long as the connection exists */
 struct curl_slist;
 MUST_CHECK int dial_set(CURL *easy, const struct dial_config *config, const char *address,
 	const char *path, struct curl_slist **scratch);
-/* Makes EASY a POST of the JSON text BODY. BODY and RESPONSE are borrowed. Returns the headers, which the caller frees after EASY. */
+/* Makes EASY a POST of the JSON text BODY. BODY and RESPONSE are borrowed. Returns the headers,
+ * which the caller frees after EASY. */
 struct http_response;
 struct curl_slist *dial_post(CURL *easy, const char *body, struct http_response *response);
 /* Returns a readable message for the error CODE. SAYS is the content of CURLOPT_ERRORBUFFER. The
@@ -48,7 +49,8 @@ typedef void (*dial_done_fn)(void *arg, const char *error);
 struct dial *dial_start(struct curl_loop *cl, const struct dial_config *config, const char *address,
 	dial_done_fn done, void *arg);
 void dial_free(struct dial *d); /* closes the connection; accepts NULL */
-/* Whether the attempt failed because of the server's certificate or key. To be called after DONE. */
+/* Whether the attempt failed because of the server's certificate or key. To be called after
+ * DONE. */
 bool dial_distrusts(const struct dial *d);
 /* The descriptor to watch. TLS buffers data, so after a readable event call dial_recv() until it
  * returns 0. */

@@ -53,8 +53,8 @@ static void request_begin(struct enroller *en, const char *path, json_t *body, i
 	json_decref(body);
 	ensure(en->easy && en->body);
 	if (dial_set(en->easy, &en->dial, address(en), path, &en->scratch))
-		curl_easy_setopt(
-			en->easy, CURLOPT_URL, NULL); /* so the request fails without being sent */
+		/* So the request fails without being sent. */
+		curl_easy_setopt(en->easy, CURLOPT_URL, NULL);
 	en->headers = dial_post(en->easy, en->body, &en->response);
 	CURL_SET(en->easy, TIMEOUT_MS, (long)timeout_ms);
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The requests of a probe with an enrolment key. It enrols before its first session, and again while it gets no responses, since the
- * coordinator may have removed it. Enrolling twice with the same name and token does no harm.
+ * The requests of a probe with an enrolment key. It enrols before its first session, and again
+ * while it gets no responses, since the coordinator may have removed it. Enrolling twice with the
+ * same name and token does no harm.
  */
 #ifndef QUORATE_PROBE_ENROLLER_H
 #define QUORATE_PROBE_ENROLLER_H
@@ -12,7 +13,8 @@
 struct enroller;
 struct enroller_hooks {
 	bool (*is_heard)(void *arg);
-	/* The key was accepted; or it was rejected permanently, which is logged, and no more attempts follow. */
+	/* The key was accepted; or it was rejected permanently, which is logged, and no more
+	 * attempts follow. */
 	void (*decided)(void *arg, bool accepted);
 	void *arg;
 };

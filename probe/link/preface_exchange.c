@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* `line` holds the token only while the preface is being sent. Afterwards it receives the response. */
+/* `line` holds the token only while the preface is being sent. Afterwards it receives the
+ * response. */
 #include "probe/link/preface_exchange.h"
 
 #include "proto/base/mem.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The first exchange on a connection to the coordinator: the probe sends its preface, and the door responds. Used by the link and by `doctor`. The caller has to set a deadline. */
+/* The first exchange on a connection to the coordinator: the probe sends its preface, and the door
+ * responds. Used by the link and by `doctor`. The caller has to set a deadline. */
 #ifndef QUORATE_PROBE_PREFACE_EXCHANGE_H
 #define QUORATE_PROBE_PREFACE_EXCHANGE_H
 

@@ -12,8 +12,8 @@
 
 struct scout;
 
-/* FOUND is called with the index of the address at which a coordinator has accepted the probe. CONFIG, PROBE and TOKEN are
- * borrowed. */
+/* FOUND is called with the index of the address at which a coordinator has accepted the probe.
+ * CONFIG, PROBE and TOKEN are borrowed. */
 struct scout *scout_new(struct loop *loop, struct curl_loop *cl, const struct dial_config *config,
 	const char *probe, const char *token, void (*found)(void *arg, size_t address), void *arg);
 void scout_free(struct scout *s); /* accepts NULL */

@@ -147,7 +147,8 @@ static void scan(struct spool *s, DIR *dir)
 			"spool.left results=%" PRId64 " bytes=%" PRId64, s->waiting, s->size_bytes);
 }
 
-/* Opens and locks the directory. Returns 0, or -1 after logging why. The lock ends with the process. */
+/* Opens and locks the directory. Returns 0, or -1 after logging why. The lock ends with the
+ * process. */
 static int open_directory(struct spool *s)
 {
 	struct stat st;

@@ -8,9 +8,9 @@
  * treats a result as opaque text. Only results are written, never orders or secrets. There is no
  * fsync: everything written survives the process, but a power failure may cost the last seconds.
  *
- * If the disk is full, or the directory cannot be used, the probe continues without it: spool_append()
- * fails, spool_error() says why, and results stay in memory. All functions accept NULL, which means
- * that there is no spool.
+ * If the disk is full, or the directory cannot be used, the probe continues without it:
+ * spool_append() fails, spool_error() says why, and results stay in memory. All functions accept
+ * NULL, which means that there is no spool.
  */
 #ifndef QUORATE_PROBE_SPOOL_H
 #define QUORATE_PROBE_SPOOL_H

@@ -4,7 +4,8 @@
  *
  *   length  32 bits, little endian, of the text
  *   crc     32 bits, little endian, CRC-32 (IEEE 802.3) of the length's four bytes and the text
- *   state   one byte; 'x': the coordinator has stored the result, otherwise it waits. Changed in place.
+ *   state   one byte; 'x': the coordinator has stored the result, otherwise it waits.
+ *           Changed in place.
  *   text    a result as in the protocol
  *
  * Pure: converts bytes to records and back. The data may be damaged, so it is read as carefully as
@@ -40,8 +41,8 @@ struct spool_record {
 	bool damaged; /* the checksum is wrong, so the text must not be used */
 };
 
-/* Reads the record at *AT, and advances *AT past it. Returns false at the end, and where there is no
- * valid record: then everything from *AT on is to be cut off. */
+/* Reads the record at *AT, and advances *AT past it. Returns false at the end, and where there is
+ * no valid record: then everything from *AT on is to be cut off. */
 bool spool_record_next(const char *data, size_t size_bytes, size_t *at, struct spool_record *out);
 
 #endif

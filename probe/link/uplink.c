@@ -29,11 +29,14 @@
 /* A request to cut a younger connection may concern the previous one, and is ignored. */
 #define CUT_AFTER_MS  5000
 #define REFUSED_ROUND 3 /* index in the table of pauses: 1 s, then longer */
-/* Without a connection, pauses are 4 s at most. TCP sends nothing in the last 8 s of an attempt, so a probe is back within 15 s. */
+/* Without a connection, pauses are 4 s at most. TCP sends nothing in the last 8 s of an attempt, so
+ * a probe is back within 15 s. */
 #define FAILED_ROUND 5
-/* 16 s at most. A new host has another key until its backup is restored, and reports a probe as lost 30 s later. */
+/* 16 s at most. A new host has another key until its backup is restored, and reports a probe as
+ * lost 30 s later. */
 #define DISTRUSTED_ROUND 7
-/* While a coordinator is a standby, pauses are 1 s at most; 4 s if none has taken over for a while. */
+/* While a coordinator is a standby, pauses are 1 s at most; 4 s if none has taken over for a
+ * while. */
 #define STANDBY_ROUND      3
 #define STANDBY_LATE_ROUND 5
 #define STANDBY_ROUNDS     30
@@ -77,8 +80,11 @@ int64_t uplink_next_ms(struct uplink_turn *t, size_t n, enum uplink_end end, uin
 		*t = (struct uplink_turn){.address = t->address};
 		return agent_backoff_ms(0, random);
 	}
-	/* The door now has its other certificate ready for our network (coordinator/door/unpinned.c). During
-	 * a pause, another probe of this network might make it change back. */
+	/*
+	 * The door now has its other certificate ready for our network
+	 * (coordinator/door/unpinned.c). During a pause, another probe of this network might make
+	 * it change back.
+	 */
 	t->second_try = end == UPLINK_DISTRUSTED && !t->second_try;
 	if (t->second_try)
 		return 0;

@@ -40,15 +40,17 @@ struct uplink_turn {
 	int rounds;     /* rounds without success since the last good connection */
 	bool standby;   /* a coordinator of this round is a standby */
 	int standbys;   /* rounds with one, since the last good connection */
-	bool second_try; /* the address is dialled again, so that the door presents its other certificate */
+	/* The address is dialled again, so that the door presents its other certificate. */
+	bool second_try;
 };
 
 enum uplink_end {
 	UPLINK_FAILED,     /* there was no connection, or it did not last */
 	UPLINK_DISTRUSTED, /* the probe rejected the certificate */
 	UPLINK_REFUSED,    /* the coordinator rejected the probe, so someone must intervene */
-	UPLINK_STANDBY, /* the coordinator is a standby: another is active, or it will take over soon */
-	UPLINK_LOST     /* a good connection was lost */
+	/* The coordinator is a standby: another is active, or it will take over soon. */
+	UPLINK_STANDBY,
+	UPLINK_LOST /* a good connection was lost */
 };
 
 /* Closes the connection, and dials the address with this index first. */
@@ -61,8 +63,12 @@ const char *uplink_working_address(const struct uplink *u);
 /* To be called after the list of addresses has changed. */
 void uplink_relist(struct uplink *u);
 
-/* Milliseconds until the next attempt. A round tries each of the N addresses without a pause. The
- * pauses between rounds are those of agent_backoff_ms(), and stay short while a coordinator is a standby or cannot be reached. An address whose certificate was rejected is tried twice in a round. RANDOM is any number. */
+/*
+ * Milliseconds until the next attempt. A round tries each of the N addresses without a pause. The
+ * pauses between rounds are those of agent_backoff_ms(), and stay short while a coordinator is a
+ * standby or cannot be reached. An address whose certificate was rejected is tried twice in a
+ * round. RANDOM is any number.
+ */
 int64_t uplink_next_ms(struct uplink_turn *t, size_t n, enum uplink_end end, uint64_t random);
 
 #endif

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The directory for the sockets is created at each start by mkdtemp(), which gives it mode 0700. It is
- * in RUNTIME_DIRECTORY (systemd), XDG_RUNTIME_DIR, /tmp, or /dev/shm, which is writable even in a
- * container with a read-only root. Its name is short, because nanomsg aborts the process when a path is too long.
+ * The directory for the sockets is created at each start by mkdtemp(), which gives it mode 0700. It
+ * is in RUNTIME_DIRECTORY (systemd), XDG_RUNTIME_DIR, /tmp, or /dev/shm, which is writable even in
+ * a container with a read-only root. Its name is short, because nanomsg aborts the process when a
+ * path is too long.
  */
 #include "probe/link/uplinks.h"
 

@@ -40,9 +40,12 @@ void address_records_add_address(
 		addresses_add(&r->found, address);
 }
 
-/* ---- the wire format (RFC 1035, section 4.1)
+/*
+ * ---- the wire format (RFC 1035, section 4.1)
  *
- * ns_initparse() is not used, because it rejects bytes after the last record, which browsers accept. */
+ * ns_initparse() is not used, because it rejects bytes after the last record, which browsers
+ * accept.
+ */
 
 static unsigned read_u16(const unsigned char *at)
 {

@@ -3,8 +3,8 @@
  * Collects the addresses of one host from the answer section of a DNS response. Aliases (CNAME) are
  * followed in the order of the records, and records of other names are ignored.
  *
- * ares_getaddrinfo() could do this, but its time is quadratic in the number of records: one response
- * of 64 KiB would block the event loop for 30 ms.
+ * ares_getaddrinfo() could do this, but its time is quadratic in the number of records: one
+ * response of 64 KiB would block the event loop for 30 ms.
  */
 #ifndef QUORATE_PROBE_ADDRESS_RECORDS_H
 #define QUORATE_PROBE_ADDRESS_RECORDS_H

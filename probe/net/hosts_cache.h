@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * A copy of /etc/hosts that shows with one stat() that a name is not in the file, as most names are not.
- * The addresses of a name that occurs are still read from the file, by hosts_find().
+ * A copy of /etc/hosts that shows with one stat() that a name is not in the file, as most names are
+ * not. The addresses of a name that occurs are still read from the file, by hosts_find().
  */
 #ifndef QUORATE_PROBE_HOSTS_CACHE_H
 #define QUORATE_PROBE_HOSTS_CACHE_H

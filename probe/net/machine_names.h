@@ -33,8 +33,8 @@ bool name_servers_have_search_list(const char *path);
  * been created after the file. */
 void name_server_locate(const struct name_server *s, struct sockaddr_storage *out);
 
-/* Whether the file at PATH (as /etc/hosts) gives HOST an address of FAMILY (AF_UNSPEC: any). FOUND has all
- * of them; name servers are then not queried. */
+/* Whether the file at PATH (as /etc/hosts) gives HOST an address of FAMILY (AF_UNSPEC: any). FOUND
+ * has all of them; name servers are then not queried. */
 bool hosts_find(const char *path, const char *host, int family, struct addresses *found);
 
 #endif

@@ -64,8 +64,11 @@ MUST_CHECK int net_bind_source(int fd, const char *source);
 void net_stay_half_open(int fd);
 /* Whether this machine has a route to ADDRESS. No packet is sent. */
 bool net_has_route(const struct sockaddr *address);
-/* For a target that has addresses of one family only, and no route to ADDRESS, which is one of them. If this machine has
- * a default route for the other family, writes to OUT that the two share no address family, and returns true. */
+/*
+ * For a target that has addresses of one family only, and no route to ADDRESS, which is one of
+ * them. If this machine has a default route for the other family, writes to OUT that the two share
+ * no address family, and returns true.
+ */
 bool net_explain_family(const struct sockaddr *address, char *out, size_t size);
 /* Whether ADDRESS belongs to this machine. Its port does not matter. */
 bool net_is_own(const struct sockaddr *address);

@@ -34,8 +34,11 @@ bool pinger_works(const struct pinger *pinger, int family);
  * missing reply is then no loss of the network. */
 bool pinger_overflowed(struct pinger *pinger, int family, int64_t since_us);
 
-/* Gives further packets of FAMILY another ICMP identifier, because a target was silent: a firewall may hold a dead
- * session for the present one. Replies to earlier packets still count. Has an effect once in TIMEOUT_MAX_MS. */
+/*
+ * Gives further packets of FAMILY another ICMP identifier, because a target was silent: a firewall
+ * may hold a dead session for the present one. Replies to earlier packets still count. Has an
+ * effect once in TIMEOUT_MAX_MS.
+ */
 void pinger_renew(struct pinger *pinger, int family);
 
 /* Why a packet gets no reply. */

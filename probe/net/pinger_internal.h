@@ -63,13 +63,14 @@ struct out_packet {
 };
 
 struct ping_channel {
-	/* One watches `fd`. The other one is zeroed, or has the socket that pinger_renew() has replaced. */
+	/* One watches `fd`. The other one is zeroed, or has the socket that pinger_renew() has
+	 * replaced. */
 	struct loop_fd watch[2];
 	struct timer flush;
 	int family, fd; /* fd is -1 where pings are not allowed */
 	bool raw;
-	unsigned id,
-		former_id; /* of a raw socket; for others the kernel chooses one for each socket */
+	/* Of a raw socket; for others the kernel chooses one for each socket. */
+	unsigned id, former_id;
 	int64_t renewable_at_ms; /* no packet with the former identifier is awaited after this */
 	int discover;            /* the socket's present setting of path MTU discovery */
 	struct ping_slots slots;

@@ -3,17 +3,18 @@
  * Look-ups of names, each with a question per address family.
  *
  * The two answers need not arrive together, or at all: some name servers drop questions for IPv6
- * addresses (RFC 4074), which must not fail a site that every browser can load. So IPv4 addresses that this
- * machine has a route to are enough SHORT_WAIT_MS after they came (RFC 8305, section 3). IPv6 addresses
- * alone are used only after the time in which a lost question for IPv4 is repeated, since a check that
- * knows no IPv4 address cannot fall back to it.
+ * addresses (RFC 4074), which must not fail a site that every browser can load. So IPv4 addresses
+ * that this machine has a route to are enough SHORT_WAIT_MS after they came (RFC 8305, section 3).
+ * IPv6 addresses alone are used only after the time in which a lost question for IPv4 is repeated,
+ * since a check that knows no IPv4 address cannot fall back to it.
  *
- * A question goes to the name servers in turn, and is repeated with growing intervals until the look-up
- * ends. Earlier queries stay open, so a response counts however late it is. A server that fails (SERVFAIL,
- * REFUSED, NOTIMP, or an error of the network) is not queried again, and the next one is queried at once.
+ * A question goes to the name servers in turn, and is repeated with growing intervals until the
+ * look-up ends. Earlier queries stay open, so a response counts however late it is. A server that
+ * fails (SERVFAIL, REFUSED, NOTIMP, or an error of the network) is not queried again, and the next
+ * one is queried at once.
  *
- * c-ares reads its configuration only when a channel is made. So when resolv.conf changes, or a channel
- * is full, new look-ups get new channels while old ones finish on theirs.
+ * c-ares reads its configuration only when a channel is made. So when resolv.conf changes, or a
+ * channel is full, new look-ups get new channels while old ones finish on theirs.
  */
 #include "probe/net/resolver.h"
 
@@ -87,7 +88,9 @@ struct resolver_query {
 	struct question v4, v6;
 	/* Addresses of both families, in the order of their arrival; NULL: none yet. */
 	struct addresses *found;
-	int64_t second_family_ms; /* the wait for the second family in resolver_find_all(); 0: another function made the query */
+	/* The wait for the second family in resolver_find_all(); 0: another function made the
+	 * query. */
+	int64_t second_family_ms;
 	int64_t timeout_ms; /* of the caller */
 	enum address_family family;
 	int64_t give_up_at_ms;
@@ -280,8 +283,8 @@ static int64_t wait_ms(const struct resolver_query *q)
 	return is_open(&q->v4) ? long_wait_ms(q) : SHORT_WAIT_MS;
 }
 
-/* Whether Q may do without a missing answer after wait_ms(). A test of a route costs a socket, so it is
- * not made earlier: the second answer nearly always comes in time. */
+/* Whether Q may do without a missing answer after wait_ms(). A test of a route costs a socket, so
+ * it is not made earlier: the second answer nearly always comes in time. */
 static bool has_enough(const struct resolver_query *q)
 {
 	if ((!is_open(&q->v4) && !is_open(&q->v6)))
@@ -474,8 +477,8 @@ bool resolver_literal(
 {
 	struct sockaddr_storage literal;
 	found->n = found->left_out = 0;
-	if (strcasecmp(host, "localhost") == 0 ||
-		strcasecmp(host, "localhost.") == 0) { /* RFC 6761 */
+	/* RFC 6761. */
+	if (strcasecmp(host, "localhost") == 0 || strcasecmp(host, "localhost.") == 0) {
 		ensure(net_parse_literal("::1", &literal));
 		add_known(&literal, family, found);
 		ensure(net_parse_literal("127.0.0.1", &literal));

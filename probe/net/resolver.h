@@ -19,8 +19,8 @@ struct resolver *resolver_new(struct loop *loop); /* returns NULL after logging 
 struct resolver *resolver_new_with(struct loop *loop, const char *resolv_conf, int port);
 void resolver_free(struct resolver *resolver);
 
-/* Uses SERVERS instead of the name servers of resolv.conf; an empty list returns to those. Each item
- * has to be valid by name_server_parse(). */
+/* Uses SERVERS instead of the name servers of resolv.conf; an empty list returns to those. Each
+ * item has to be valid by name_server_parse(). */
 void resolver_set_servers(struct resolver *resolver, const struct strings *servers);
 /* Writes the name servers with their ports to OUT, at most MAX. Returns their number. */
 int resolver_servers(struct resolver *resolver, struct sockaddr_storage *out, int max);
@@ -44,7 +44,8 @@ typedef void (*resolver_fn)(void *arg, enum reason reason, const struct addresse
  * the query is cancelled before. */
 struct resolver_query *resolver_find(struct resolver *resolver, const char *host,
 	enum address_family family, resolver_fn done, void *arg);
-/* The same for a caller that cancels the query after TIMEOUT_MS. Repetitions, and the wait for a second family, fit that time. */
+/* The same for a caller that cancels the query after TIMEOUT_MS. Repetitions, and the wait for a
+ * second family, fit that time. */
 struct resolver_query *resolver_find_within(struct resolver *resolver, const char *host,
 	enum address_family family, int64_t timeout_ms, resolver_fn done, void *arg);
 /* The same for a caller that uses every address. They are sorted as by addresses_add_sorted(). When

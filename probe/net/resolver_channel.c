@@ -26,9 +26,9 @@
 #include <utlist.h>
 
 #define ERROR_TRIES 3 /* after a socket error, such as a TCP connection that the server closed */
-#define ADAPTIVE_TRIES                                                                             \
-	9 /* timeouts that double from 250 ms, less jitter, exceed CHANNEL_PATIENCE_MS */
-#define OPEN_MAX 1024 /* with their repetitions, far fewer than the 65536 ids of DNS */
+/* timeouts that double from 250 ms, less jitter, exceed CHANNEL_PATIENCE_MS */
+#define ADAPTIVE_TRIES 9
+#define OPEN_MAX       1024 /* with their repetitions, far fewer than the 65536 ids of DNS */
 
 #define CARES_VERSION(major, minor)   ((major) << 16 | (minor) << 8)
 #define HEADER_AT_LEAST(major, minor) (ARES_VERSION >= CARES_VERSION(major, minor))
@@ -79,8 +79,8 @@ struct resolver_channel {
 
 /* ---- readiness */
 
-/* Cancels the queries if all are abandoned, and lets c-ares close idle sockets, so that the next query
- * has a new source port. */
+/* Cancels the queries if all are abandoned, and lets c-ares close idle sockets, so that the next
+ * query has a new source port. */
 static void tidy(void *arg)
 {
 	struct resolver_channel *c = arg;
@@ -92,8 +92,11 @@ static void tidy(void *arg)
 		ares_process_fd(c->ares, ARES_SOCKET_BAD, ARES_SOCKET_BAD);
 }
 
-/* Since 1.32, c-ares replaces the configured timeout by one that follows the server's usual latency,
- * down to 250 ms, and a late response can find its socket closed. So timeouts are not processed. */
+/*
+ * Since 1.32, c-ares replaces the configured timeout by one that follows the server's usual
+ * latency, down to 250 ms, and a late response can find its socket closed. So timeouts are not
+ * processed.
+ */
 static void on_ready(void *arg, int fd, int what)
 {
 	struct channel_socket *s = arg;
@@ -153,7 +156,8 @@ static int close_socket(ares_socket_t fd, void *arg UNUSED)
 	return close(fd);
 }
 
-/* Before 1.24 the list of servers cannot hold the interface of a link-local address (fe80::1%eth0). */
+/* Before 1.24 the list of servers cannot hold the interface of a link-local address
+ * (fe80::1%eth0). */
 static int connect_socket(ares_socket_t fd, const struct sockaddr *to UNUSED,
 	ares_socklen_t size_bytes UNUSED, void *arg)
 {
@@ -244,8 +248,8 @@ static int true_status(int status, size_t timeouts)
 	return status == ARES_ETIMEOUT && timeouts == 0 ? ARES_ECONNREFUSED : status;
 }
 
-/* Frees Q, which has ended with STATUS. Returns its request, for which RECORDS is initialized; or NULL
- * if nobody waits for Q. */
+/* Frees Q, which has ended with STATUS. Returns its request, for which RECORDS is initialized; or
+ * NULL if nobody waits for Q. */
 static struct resolver_request *end_query(
 	struct channel_query *q, int status, struct address_records *records)
 {
@@ -400,8 +404,8 @@ static int init_ares(struct resolver_channel *c, const char *path)
 	} o;
 	memset(&o, 0, sizeof o);
 	bool adaptive = library.version >= CARES_VERSION(1, 32) && library.process_fds == NULL;
-	o.known.flags =
-		ARES_FLAG_NOCHECKRESP; /* reports SERVFAIL, REFUSED and NOTIMP as they are */
+	/* reports SERVFAIL, REFUSED and NOTIMP as they are */
+	o.known.flags = ARES_FLAG_NOCHECKRESP;
 	o.known.timeout = CHANNEL_PATIENCE_MS;
 	o.known.tries = adaptive ? ADAPTIVE_TRIES : ERROR_TRIES;
 	o.known.sock_state_cb = on_wanted;

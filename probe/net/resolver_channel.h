@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * A channel of c-ares on the event loop. It queries one name server for the addresses of a host, one
- * address family at a time. Only resolver.c uses it.
+ * A channel of c-ares on the event loop. It queries one name server for the addresses of a host,
+ * one address family at a time. Only resolver.c uses it.
  *
- * A channel has no timeouts and does not retransmit: a query stays open until it has a response or an
- * error, or is abandoned. The timing is therefore the same with every version of c-ares.
+ * A channel has no timeouts and does not retransmit: a query stays open until it has a response or
+ * an error, or is abandoned. The timing is therefore the same with every version of c-ares.
  */
 #ifndef QUORATE_PROBE_RESOLVER_CHANNEL_H
 #define QUORATE_PROBE_RESOLVER_CHANNEL_H
@@ -21,14 +21,14 @@
 struct resolver_channel;
 struct channel_query;
 
-/* The caller owns this struct, and calls resolver_request_abandon() before freeing it. It can be sent
- * several times, and on several channels. */
+/* The caller owns this struct, and calls resolver_request_abandon() before freeing it. It can be
+ * sent several times, and on several channels. */
 struct resolver_request {
 	const char *host; /* borrowed; always an absolute name */
 	int family;       /* AF_INET or AF_INET6 */
 	bool sorted;      /* as in struct address_records */
-	/* A query on CHANNEL has ended. FOUND has at least one address if REASON is REASON_OK, and is
-	 * NULL otherwise. */
+	/* A query on CHANNEL has ended. FOUND has at least one address if REASON is REASON_OK, and
+	 * is NULL otherwise. */
 	void (*done)(void *arg, const struct resolver_channel *channel, enum reason reason,
 		const struct addresses *found);
 	void *arg;

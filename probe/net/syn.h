@@ -14,7 +14,8 @@ struct syn {
 	/*
 	 * Called at most once for each SYN, and not if nobody responds. BY is the sender of an ICMP
 	 * error, or NULL. Without one, REASON_OK means that the port accepts connections,
-	 * REASON_TCP_REFUSED that it does not, and any other reason that the system hides the sender.
+	 * REASON_TCP_REFUSED that it does not, and any other reason that the system hides the
+	 * sender.
 	 */
 	void (*responded)(void *arg, enum reason reason, const char *by);
 	void *arg;

@@ -16,7 +16,8 @@
 
 #define UNIT_FILTER_VARIABLE "QUORATE_EGRESS"
 
-/* Reads the variable, once for the life of the process. Returns 0, or prints an error and returns -1. */
+/* Reads the variable, once for the life of the process. Returns 0, or prints an error and returns
+ * -1. */
 MUST_CHECK int unit_filter_load(void);
 /* ADDRESS is IPv4 or IPv6. Without the variable, every address is permitted. */
 bool unit_filter_permits(const struct sockaddr *address);

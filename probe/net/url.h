@@ -7,7 +7,8 @@
 
 #include <curl/curl.h>
 
-/* The limit of a URL that a check requests. URL_MAX_BYTES limits only what monitors and results store. */
+/* The limit of a URL that a check requests. URL_MAX_BYTES limits only what monitors and results
+ * store. */
 #define HTTP_URL_MAX_BYTES 262144
 
 /*
@@ -20,7 +21,8 @@ char *http_url_normalize(const char *base, const char *text, const char **why);
  * ("%e5", "%E5"), or needless ones ("%7Ea", "~a"); RFC 3986, section 6.2.2. A request still uses
  * the server's spelling, because some servers sign their URLs byte by byte. */
 bool http_url_equal(const char *a, const char *b);
-/* Parses an http or https URL, and writes its host (IPv6 addresses in brackets) and port. The caller frees the result. NULL: the URL is invalid. */
+/* Parses an http or https URL, and writes its host (IPv6 addresses in brackets) and port. The
+ * caller frees the result. NULL: the URL is invalid. */
 CURLU *http_url_parse(const char *url, char host[NET_HOST_SIZE], int *port);
 /* Like http_url_parse(), for only the host and the port. Returns 0 or -1. */
 MUST_CHECK int http_url_split(const char *url, char host[NET_HOST_SIZE], int *port);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The rule for waits inside a check that end before its deadline, such as that for a ping's last reply. Their constants
- * suit the default timeout. A longer timeout says that the path may be slow, so it stretches them in proportion.
+ * The rule for waits inside a check that end before its deadline, such as that for a ping's last
+ * reply. Their constants suit the default timeout. A longer timeout says that the path may be slow,
+ * so it stretches them in proportion.
  */
 #ifndef QUORATE_PROBE_WAITS_H
 #define QUORATE_PROBE_WAITS_H

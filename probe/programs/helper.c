@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Invariant: the helper shares no memory with the probe, no descriptor but the socket, and of its environment only TMPDIR. */
+/* Invariant: the helper shares no memory with the probe, no descriptor but the socket, and of its
+ * environment only TMPDIR. */
 #include "probe/programs/helper.h"
 
 #include <errno.h>
@@ -15,7 +16,8 @@ bool helper_is_called(int argc, char *const *argv)
 	return argc > 1 && strcmp(argv[1], HELPER_WORD) == 0;
 }
 
-/* Reaps supervisors that have exited, so that getrusage() attributes their resources, and those of their programs, to the probe. */
+/* Reaps supervisors that have exited, so that getrusage() attributes their resources, and those of
+ * their programs, to the probe. */
 static void reap(int number)
 {
 	int error = errno;
@@ -25,7 +27,8 @@ static void reap(int number)
 	errno = error;
 }
 
-/* Receives an order and the connection for its response. Returns the length; 0: the probe has exited. */
+/* Receives an order and the connection for its response. Returns the length; 0: the probe has
+ * exited. */
 static ssize_t receive(char *order, int *fd)
 {
 	union {
@@ -84,10 +87,10 @@ int helper_main(int argc, char *const *argv)
 	ssize_t n;
 	int fd;
 	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = reap, .sa_flags = SA_RESTART}, NULL);
-	signal(SIGHUP,
-		SIG_IGN); /* it reloads the probe's configuration, which the helper does not use */
-	signal(SIGINT,
-		SIG_IGN); /* the probe exits first, which ends the helper and its supervisors */
+	/* It reloads the probe's configuration, which the helper does not use. */
+	signal(SIGHUP, SIG_IGN);
+	/* The probe exits first, which ends the helper and its supervisors. */
+	signal(SIGINT, SIG_IGN);
 	signal(SIGTERM, SIG_IGN);
 	signal(SIGUSR1, SIG_IGN); /* these two change the probe's log level */
 	signal(SIGUSR2, SIG_IGN);

@@ -8,7 +8,8 @@
 
 #include <stdbool.h>
 
-/* The argument with which the probe starts itself as the helper: quorate-probe HELPER_WORD PATH …, with its socket as descriptor 3. */
+/* The argument with which the probe starts itself as the helper: quorate-probe HELPER_WORD PATH …,
+ * with its socket as descriptor 3. */
 #define HELPER_WORD   "run-programs-for-the-probe"
 #define HELPER_SOCKET 3
 
@@ -18,7 +19,8 @@ bool helper_is_called(int argc, char *const *argv);
 int helper_main(int argc, char *const *argv);
 
 /* ---- supervisor.c */
-/* Runs the command for at most LIMIT_MS, reports its outcome to FD, and removes its remaining processes and files. */
+/* Runs the command for at most LIMIT_MS, reports its outcome to FD, and removes its remaining
+ * processes and files. */
 void supervisor_run(int fd, int64_t limit_ms, char *const *command, const struct sandbox *sandbox);
 
 #endif

@@ -32,12 +32,14 @@
 #define SCOPE_SIGNAL               (1ULL << 1)
 enum { VERSION_OF_TRUNCATE = 3, VERSION_OF_SCOPES = 6 };
 
-/* struct landlock_ruleset_attr of Linux 6.12. Older kernels accept it as long as what they do not know is 0. */
+/* struct landlock_ruleset_attr of Linux 6.12. Older kernels accept it as long as what they do not
+ * know is 0. */
 struct ruleset {
 	uint64_t files, network, scopes;
 };
 
-/* Returns 0, or -1 and errno. A missing path needs no rule, and the target of a symbolic link has its own. */
+/* Returns 0, or -1 and errno. A missing path needs no rule, and the target of a symbolic link has
+ * its own. */
 static int allow(int rules, const char *path, uint64_t access)
 {
 	struct landlock_path_beneath_attr rule = {.allowed_access = access};

@@ -2,9 +2,10 @@
 /*
  * 'label'=value[UOM];[warn];[crit];[min];[max]
  *
- * A label with blanks, = or ' is in quotes, in which '' is one quote. The value U means that it could
- * not be determined. Ranges are kept as they are written. A text that is longer than a result may have is cut;
- * a range that is longer is left out, since a part of it would have another meaning.
+ * A label with blanks, = or ' is in quotes, in which '' is one quote. The value U means that it
+ * could not be determined. Ranges are kept as they are written. A text that is longer than a result
+ * may have is cut; a range that is longer is left out, since a part of it would have another
+ * meaning.
  */
 #include "probe/programs/performance_data.h"
 

@@ -10,10 +10,11 @@
 #include "quorate/limits.h"
 #include "quorate/result.h"
 
-/* Adds the values in the N bytes of OUTPUT to MEASURES (of struct measure), MEASURES_MAX at most. Invalid items are skipped. */
+/* Adds the values in the N bytes of OUTPUT to MEASURES (of struct measure), MEASURES_MAX at most.
+ * Invalid items are skipped. */
 void performance_data_read(const char *output, size_t n, struct list *measures);
-/* The first line of OUTPUT that is not blank, without values and without blanks around it. The caller frees
- * the text, which may be "". */
+/* The first line of OUTPUT that is not blank, without values and without blanks around it. The
+ * caller frees the text, which may be "". */
 char *performance_data_text(const char *output, size_t n);
 
 #endif

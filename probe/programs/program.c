@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Invariant: an argument that a monitor fills in stays one argument, fits its pattern as a whole, and cannot
- * become an option.
+ * Invariant: an argument that a monitor fills in stays one argument, fits its pattern as a whole,
+ * and cannot become an option.
  */
 #include "probe/programs/program.h"
 
@@ -24,7 +24,8 @@
 
 /* ---- placeholders */
 
-/* If AT begins with "{NAME}", writes NAME and returns the length of the whole; otherwise returns 0. */
+/* If AT begins with "{NAME}", writes NAME and returns the length of the whole; otherwise returns
+ * 0. */
 static size_t placeholder(const char *at, char name[PROGRAM_NAME_MAX_BYTES + 1])
 {
 	size_t n = *at == '{' ? strspn(at + 1, NAME_CHARACTERS) : 0;

@@ -20,7 +20,8 @@
 #include <utlist.h>
 
 #define RESPONSE_MAX_BYTES (sizeof(struct response_head) + PROGRAM_OUTPUT_BYTES)
-/* The program is killed this fraction of its time before the check's deadline, so that the supervisor can still report its output. */
+/* The program is killed this fraction of its time before the check's deadline, so that the
+ * supervisor can still report its output. */
 #define MARGIN_PART 8
 
 struct programs {

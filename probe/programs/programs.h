@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Runs programs for checks, a few at a time; the others are queued. The probe's event loop never blocks: a helper process
- * starts and watches the programs (order.h).
+ * Runs programs for checks, a few at a time; the others are queued. The probe's event loop never
+ * blocks: a helper process starts and watches the programs (order.h).
  */
 #ifndef QUORATE_PROBE_PROGRAMS_H
 #define QUORATE_PROBE_PROGRAMS_H
@@ -13,7 +13,8 @@
 
 struct programs;
 
-/* LIST is of struct program, and is borrowed, as after programs_set(). HIDDEN are the paths of the probe's secrets. */
+/* LIST is of struct program, and is borrowed, as after programs_set(). HIDDEN are the paths of the
+ * probe's secrets. */
 struct programs *programs_new(
 	struct loop *loop, const struct list *list, int64_t at_once, const struct strings *hidden);
 void programs_free(struct programs *p);
@@ -43,7 +44,8 @@ struct program_run {
 	struct buf answer;
 	struct program_run *prev, *next;
 };
-/* TAKE is a command as program_make_command() writes it. DONE is called once, and never before this has returned. */
+/* TAKE is a command as program_make_command() writes it. DONE is called once, and never before this
+ * has returned. */
 void program_run_start(struct program_run *run, struct programs *p, struct strings *take,
 	int64_t until_us, program_done_fn done, void *arg);
 /* Terminates the program if it is still running. Does nothing for a run that was never started. */

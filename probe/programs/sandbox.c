@@ -12,8 +12,8 @@
 #include <unistd.h>
 
 #define NOBODY 65534 /* user and group of programs when the probe itself is root */
-#define MEMORY_BYTES                                                                               \
-	(INT64_C(512) << 20) /* private and writable; a probe's unit has a limit of its own */
+/* private and writable; a probe's unit has a limit of its own */
+#define MEMORY_BYTES  (INT64_C(512) << 20)
 #define FILE_BYTES    (INT64_C(16) << 20)
 #define OPEN_FILES    256
 #define PROCESSES_MAX 96 /* of the probe's user in all: its threads, supervisors and programs */
@@ -69,7 +69,8 @@ static int redirect_stdio(int out, int err)
 	return close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
 }
 
-/* If the probe is root, its programs run as nobody. Capabilities end with execve(), since none is ambient. */
+/* If the probe is root, its programs run as nobody. Capabilities end with execve(), since none is
+ * ambient. */
 static int drop_privileges(void)
 {
 	if (geteuid() == 0 &&
@@ -100,7 +101,8 @@ int sandbox_enter(const struct sandbox *sandbox, const struct sandbox_folder *fo
 		landlock_restrict(sandbox->hidden, sandbox->n_hidden, folder->path) == -1 ||
 		redirect_stdio(out, err) == -1)
 		return -1;
-	/* The limits are set last: they suit the program, but not this process if it is built with sanitizers. */
+	/* The limits are set last: they suit the program, but not this process if it is built with
+	 * sanitizers. */
 	return set_limits(limit_ms);
 }
 

@@ -37,17 +37,23 @@ struct sandbox_folder {
 MUST_CHECK int sandbox_folder_make(struct sandbox_folder *folder);
 void sandbox_folder_remove(const struct sandbox_folder *folder);
 
-/* Enters the sandbox irreversibly. OUT and ERR become the standard output and error; every other file is closed by
- * execve(). The program may use LIMIT_MS of processor time. Returns 0, or -1 and errno. */
+/*
+ * Enters the sandbox irreversibly. OUT and ERR become the standard output and error; every other
+ * file is closed by execve(). The program may use LIMIT_MS of processor time. Returns 0, or -1 and
+ * errno.
+ */
 MUST_CHECK int sandbox_enter(const struct sandbox *sandbox, const struct sandbox_folder *folder,
 	int out, int err, int64_t limit_ms);
 /* The environment of the program: borrowed, and valid until the next call. */
 char *const *sandbox_environment(const struct sandbox_folder *folder);
 
 /* ---- landlock.c */
-/* From now on this process and its children read everything but the N paths HIDDEN and what is in them, write only into
- * FOLDER, and signal only each other where the kernel supports that (Linux 6.12). It needs no_new_privs. Returns 0, or -1
- * and errno: ENOSYS or EOPNOTSUPP if this kernel has no Landlock. */
+/*
+ * From now on this process and its children read everything but the N paths HIDDEN and what is in
+ * them, write only into FOLDER, and signal only each other where the kernel supports that (Linux
+ * 6.12). It needs no_new_privs. Returns 0, or -1 and errno: ENOSYS or EOPNOTSUPP if this kernel has
+ * no Landlock.
+ */
 MUST_CHECK int landlock_restrict(char *const *hidden, int n, const char *folder);
 
 #endif

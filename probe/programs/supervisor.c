@@ -20,8 +20,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define SWEEPS_MAX                                                                                 \
-	1000 /* a program that forks faster than it is killed is left to its process limit */
+/* A program that forks faster than it is killed is left to its process limit. */
+#define SWEEPS_MAX 1000
 
 enum { OUTPUT, ERRORS, STREAMS };
 
@@ -71,7 +71,8 @@ static void kill_orphans(void)
 		waitpid(-1, NULL, 0);
 }
 
-/* Runs in the child: enters the sandbox and executes COMMAND. A failure is written to the descriptor FAULT. */
+/* Runs in the child: enters the sandbox and executes COMMAND. A failure is written to the
+ * descriptor FAULT. */
 static NORETURN void exec_in_sandbox(char *const *command, const struct sandbox *sandbox,
 	const struct sandbox_folder *folder, const int pipe_to[STREAMS], int fault,
 	int64_t limit_ms)
@@ -146,7 +147,8 @@ static bool read_all(struct supervisor *k)
 
 /* ---- waiting */
 
-/* Whether the program itself has exited. It stays a zombie, so that its process group ID cannot be reused. */
+/* Whether the program itself has exited. It stays a zombie, so that its process group ID cannot be
+ * reused. */
 static bool has_ended(struct supervisor *k)
 {
 	siginfo_t how = {.si_pid = 0};
@@ -158,7 +160,8 @@ static bool has_ended(struct supervisor *k)
 	return true;
 }
 
-/* Waits for output, the end of a child, or the end of the check. Returns false if the probe has closed the connection. */
+/* Waits for output, the end of a child, or the end of the check. Returns false if the probe has
+ * closed the connection. */
 static bool wait_for_event(const struct supervisor *k, int64_t left_ms, const sigset_t *open)
 {
 	struct pollfd what[] = {{.fd = k->fd, .events = POLLIN},

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * An anchor: a host in the probe's configuration that always responds. It is checked like the target of
- * a monitor, but the address policy does not apply to it.
+ * An anchor: a host in the probe's configuration that always responds. It is checked like the
+ * target of a monitor, but the address policy does not apply to it.
  */
 #ifndef QUORATE_PROBE_ANCHOR_H
 #define QUORATE_PROBE_ANCHOR_H

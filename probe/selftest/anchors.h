@@ -33,8 +33,8 @@ void anchors_free(struct anchors *a); /* waiting results are lost, so anchors_fl
 /* Replaces the anchors by those of CONF, a list of struct anchor, and starts from the beginning.
  * Rounds are made only if there are enough anchors for a self-test. */
 void anchors_set(struct anchors *a, const struct list *conf);
-/* Takes ownership of the result of a check of JOB that ended at ENDED_AT_MS. It is delivered at once, or after a
- * round. */
+/* Takes ownership of the result of a check of JOB that ended at ENDED_AT_MS. It is delivered at
+ * once, or after a round. */
 void anchors_submit(struct anchors *a, struct job *job, struct result *take, int64_t ended_at_ms);
 /* Delivers all waiting results, evaluated by the last round. */
 void anchors_flush(struct anchors *a);

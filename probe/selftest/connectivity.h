@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Determines by control queries (control_query.h) whether this probe's connection to the Internet (its line) works. Pure.
+ * Determines by control queries (control_query.h) whether this probe's connection to the Internet
+ * (its line) works. Pure.
  *
  * A result is no vote if and only if
  *
@@ -25,7 +26,8 @@
 struct connectivity {
 	bool proven;  /* a query has worked, possibly before a restart */
 	bool failing; /* the last query has failed */
-	/* The start of the last query that has ended, and of the first of those that have failed. */
+	/* The start of the last query that has ended, and of the first of those that have
+	 * failed. */
 	int64_t tested_at_ms, failing_since_ms;
 	int64_t trusted_from_ms; /* the start of the query that ended the last failure */
 	int64_t discarded_at_ms; /* the start of the last check that lost its vote */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Runs the test of the probe's own line (connectivity.h), which needs no configuration. It sends a control
- * query at the start, hourly, and before the silence of a public target becomes a vote. Until a check
- * has led to a public address by a name, it sends nothing.
+ * Runs the test of the probe's own line (connectivity.h), which needs no configuration. It sends a
+ * control query at the start, hourly, and before the silence of a public target becomes a vote.
+ * Until a check has led to a public address by a name, it sends nothing.
  *
  * That a query has worked is kept in the file `line` of the state directory. So a probe that
  * starts while its line is down does not mistake its network for a closed one.
@@ -27,7 +27,8 @@ struct connectivity_guard *connectivity_guard_new(struct loop *loop, struct reso
 void connectivity_guard_free(struct connectivity_guard *g); /* held results are lost */
 /* A disabled guard sends no query, and delivers every result as it is. */
 void connectivity_guard_enable(struct connectivity_guard *g, bool enabled);
-/* Takes ownership of the result of a check of JOB. It is delivered at once, or after a control query. */
+/* Takes ownership of the result of a check of JOB. It is delivered at once, or after a control
+ * query. */
 void connectivity_guard_submit(
 	struct connectivity_guard *g, struct job *job, struct result *take, int64_t ended_at_ms);
 /* Delivers all held results now, evaluated by the last query. */

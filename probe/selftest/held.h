@@ -24,7 +24,8 @@ struct held {
 	int64_t gap_ms; /* the longest time between two tests that the held results can wait */
 };
 
-/* Takes ownership of the content of TAKE, the result of a check of JOB that ended at ENDED_AT_MS. */
+/* Takes ownership of the content of TAKE, the result of a check of JOB that ended at
+ * ENDED_AT_MS. */
 void held_add(struct held *h, struct job *job, struct result *take, int64_t ended_at_ms);
 /* Releases the results whose checks had ended by UNTIL_MS. */
 void held_release(struct held *h, int64_t until_ms);

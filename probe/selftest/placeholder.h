@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Finds anchors that were copied from an example. They fail the self-test, and so exclude the probe. */
+/* Finds anchors that were copied from an example. They fail the self-test, and so exclude the
+ * probe. */
 #ifndef QUORATE_PROBE_PLACEHOLDER_H
 #define QUORATE_PROBE_PLACEHOLDER_H
 

@@ -11,7 +11,8 @@
 
 #define UNTESTED   "the lookup failed, and the probe could not test its own resolver"
 #define RECOVERING "the probe's own resolver is still recovering from a failure"
-/* A resolver's back-off grows with the length of the failure, so the recovery time that it is granted grows too. */
+/* A resolver's back-off grows with the length of the failure, so the recovery time that it is
+ * granted grows too. */
 #define RECOVERY_MIN_MS 5000
 #define RECOVERY_MAX_MS 60000
 
@@ -22,7 +23,8 @@ struct resolver_guard {
 	struct held held;
 	struct control_query query;
 	struct control_outcome last; /* of the last query that has ended */
-	/* The last series of failed queries: its first and last one, and the query that has worked since. */
+	/* The last series of failed queries: its first and last one, and the query that has worked
+	 * since. */
 	struct {
 		struct control_outcome outcome; /* REASON_OK: there was none */
 		int64_t first_ms, last_ms, over_at_ms;
@@ -35,7 +37,8 @@ const char *resolver_guard_fault(const struct control_outcome *outcome, const st
 {
 	switch (outcome->reason) {
 	case REASON_OK:
-		/* For example, the first name server is silent, and the check ended before the failover. */
+		/* For example, the first name server is silent, and the check ended before the
+		 * failover. */
 		return r->reason == REASON_DNS_TIMEOUT && outcome->took_ms > r->duration_ms
 			       ? "the probe's own resolver responds more slowly than the check's "
 				 "timeout"

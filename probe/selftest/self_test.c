@@ -197,9 +197,11 @@ static int part_of(const char *address, int family)
 	return family == FAMILY_IPV6 ? SELF_TEST_IPV6 : family == FAMILY_IPV4 ? SELF_TEST_IPV4 : -1;
 }
 
-/* The part that invalidates a result of both families; -1: the result counts. Both halves have to be
- * trusted, except when the check failed over a family whose self-test is ok: that alone makes the
- * whole down. */
+/*
+ * The part that invalidates a result of both families; -1: the result counts. Both halves have to
+ * be trusted, except when the check failed over a family whose self-test is ok: that alone makes
+ * the whole down.
+ */
 static int failed_part_of_families(
 	const struct self_test_state *s, const struct result *r, int64_t began_at_ms)
 {
@@ -217,7 +219,8 @@ static int failed_part_of_families(
 	return spoilt;
 }
 
-/* The same for a result of every address. Each address affects the vote, so all have to be trusted. */
+/* The same for a result of every address. Each address affects the vote, so all have to be
+ * trusted. */
 static int failed_part_of_addresses(
 	const struct self_test_state *s, const struct result *r, int64_t began_at_ms)
 {
@@ -230,7 +233,8 @@ static int failed_part_of_addresses(
 	return -1;
 }
 
-/* The address family that a check of M uses, if its settings or an IP address as target determine it. */
+/* The address family that a check of M uses, if its settings or an IP address as target determine
+ * it. */
 static int configured_family(const struct monitor *m)
 {
 	char host[MONITOR_HOST_SIZE];
@@ -254,7 +258,8 @@ static int failed_part_of_any_family(const struct self_test_state *s, int64_t be
 	return !v6 && (!v4 || only_v6) ? SELF_TEST_IPV6 : -1;
 }
 
-/* Whether R concerns this machine's resolver, and not a name server that the monitor itself names. */
+/* Whether R concerns this machine's resolver, and not a name server that the monitor itself
+ * names. */
 static bool concerns_own_resolver(const struct monitor *m, const struct result *r)
 {
 	return has_dns_reason(r) && !(m->request->server && r->address);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Determines from the anchors whether this probe's own network works. Pure functions, without any I/O.
+ * Determines from the anchors whether this probe's own network works. Pure functions, without any
+ * I/O.
  *
  * Each address family is judged by its own anchors. With three of them or more it fails when fewer
  * than two thirds respond. With fewer it is not judged, so that a single anchor cannot stop the
@@ -67,7 +68,8 @@ bool self_test_round(
 	struct self_test_state *s, const struct seen_anchor *anchor, int n, int64_t began_at_ms);
 /* The worst state of all parts. */
 enum self_test self_test_worst(const struct self_test_state *s);
-/* Whether R, the result of a check of M, is a vote that a fault of this probe's resolver could explain. */
+/* Whether R, the result of a check of M, is a vote that a fault of this probe's resolver could
+ * explain. */
 bool self_test_suspects_resolver(const struct monitor *m, const struct result *r);
 /* Returns the failed part that invalidates R as a vote, or -1 if R counts. R is the result of a
  * check of M that began at BEGAN_AT_MS. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Extracts the details of a certificate. It is untrusted input: texts are truncated, and numbers bounded. */
+/* Extracts the details of a certificate. It is untrusted input: texts are truncated, and numbers
+ * bounded. */
 #include "probe/tls/certs_internal.h"
 
 #include "proto/base/mem.h"
@@ -71,7 +72,8 @@ static bool add_general_name(char *out, const GENERAL_NAME *name)
 	return fits;
 }
 
-/* The encoded names of LEAF: *NEXT to *END. Returns false if it has none, or several lists of them. */
+/* The encoded names of LEAF: *NEXT to *END. Returns false if it has none, or several lists of
+ * them. */
 static bool find_names(const X509 *leaf, const unsigned char **next, const unsigned char **end)
 {
 	int at = X509_get_ext_by_NID(leaf, NID_subject_alt_name, -1), tag, class;
@@ -216,8 +218,8 @@ void cert_facts_copy(const struct certificate *from, struct certificate *to)
 
 static size_t text_bytes(const char *text)
 {
-	return text != NULL ? (strlen(text) + 1 + 8 + 15) / 16 * 16
-			    : 0; /* with malloc's overhead */
+	/* With malloc's overhead. */
+	return text != NULL ? (strlen(text) + 1 + 8 + 15) / 16 * 16 : 0;
 }
 
 size_t cert_facts_bytes(const struct certificate *facts)

@@ -145,7 +145,8 @@ enum reason cert_check_failure(
 	return reason;
 }
 
-/* Undocumented: libcurl's message contains OpenSSL's error number. Test: tls_to_no_tls in check_http_test.c. */
+/* Undocumented: libcurl's message contains OpenSSL's error number. Test: tls_to_no_tls in
+ * check_http_test.c. */
 unsigned long cert_error_of(const char *text)
 {
 	static const char mark[] = "error:";

@@ -46,7 +46,8 @@ static const enum reason reasons[N_FLAWS] = {
 	[OTHER] = REASON_TLS_UNTRUSTED,
 };
 
-/* The text of each flaw, which continues "the certificate": "expired on 2026-11-20". Empty: the chain does not have this flaw. */
+/* The text of each flaw, which continues "the certificate": "expired on 2026-11-20". Empty: the
+ * chain does not have this flaw. */
 struct flaws {
 	char text[N_FLAWS][2 * NAME_SHOWN + 60];
 };
@@ -115,8 +116,8 @@ static void add_issuer(struct flaws *f, X509 *x, int depth)
 			"");
 	else if (depth == 0)
 		add_name(f, UNKNOWN_ISSUER, "is issued by ", issuer, ", which is not trusted");
-	else if (has_issuer_url(x) &&
-		 X509_self_signed(x, 0) != 1) /* the URL may be that of a root, too */
+	/* The URL may be that of a root, too. */
+	else if (has_issuer_url(x) && X509_self_signed(x, 0) != 1)
 		add_name(f, UNKNOWN_ISSUER, "leads to ", issuer,
 			", which is not trusted, or is an intermediate that the server omits");
 	else
@@ -162,7 +163,8 @@ static void record_error(struct flaws *f, int error, X509 *x, int depth)
 
 static int index_of_flaws = -1; /* of ex data in an X509_STORE_CTX */
 
-/* Records the error and clears it. Otherwise OpenSSL would repeat it instead of reporting the next one. */
+/* Records the error and clears it. Otherwise OpenSSL would repeat it instead of reporting the next
+ * one. */
 static int record_error_cb(int ok, X509_STORE_CTX *ctx)
 {
 	X509 *x = X509_STORE_CTX_get_current_cert(ctx);
@@ -181,8 +183,8 @@ static int record_error_cb(int ok, X509_STORE_CTX *ctx)
 static bool has_name(X509 *x, const char *host, unsigned flags)
 {
 	size_t n = strlen(host);
-	if (n > 0 &&
-		host[n - 1] == '.') /* an absolute name; certificates write it without the dot */
+	/* An absolute name; certificates write it without the dot. */
+	if (n > 0 && host[n - 1] == '.')
 		n--;
 	flags |= X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS;
 	return n > 0 && X509_check_host(x, host, n, flags, NULL) == 1;
@@ -199,8 +201,8 @@ static bool has_name_in_subject(const X509 *leaf, const char *host)
 	return has;
 }
 
-/* OpenSSL's wildcards match no label with an underscore, but those of browsers and libcurl do. So the wildcard is
- * looked for literally. As with OpenSSL, at least two labels must follow it. */
+/* OpenSSL's wildcards match no label with an underscore, but those of browsers and libcurl do. So
+ * the wildcard is looked for literally. As with OpenSSL, at least two labels must follow it. */
 static bool has_wildcard_for_underscore(X509 *leaf, const char *host)
 {
 	char wildcard[NET_HOST_SIZE];
@@ -343,8 +345,8 @@ enum reason cert_judge(X509_STORE_CTX *ctx, const char *host, int64_t now_wall_m
 	X509_VERIFY_PARAM_set_depth(param, DEPTH_MAX);
 	if (has_oversized_key(ctx)) {
 		add(&found, OTHER, "is not verified: a key of its chain is larger than 8192 bits");
-	} else if (X509_verify_cert(ctx) !=
-		   1) { /* an error that did not pass through the callback */
+		/* An error that did not pass through the callback. */
+	} else if (X509_verify_cert(ctx) != 1) {
 		int error = X509_STORE_CTX_get_error(ctx);
 		record_error(&found, error != X509_V_OK ? error : X509_V_ERR_UNSPECIFIED, leaf, 0);
 	}

@@ -17,7 +17,8 @@
 #define STAPLE_MAX_BYTES 65536
 #define LEEWAY_S         300 /* between the responder's clock and ours */
 
-/* Returns a reference that the caller frees. NULL: the issuer was neither sent nor is it trusted. */
+/* Returns a reference that the caller frees. NULL: the issuer was neither sent nor is it
+ * trusted. */
 static X509 *find_issuer(X509 *leaf, STACK_OF(X509) * sent, X509_STORE *store)
 {
 	X509 *found = NULL;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Shared by the files that deal with certificates: cert_facts.c, cert_judge.c, cert_staple.c, certs.c, and tls_*.c. */
+/* Shared by the files that deal with certificates: cert_facts.c, cert_judge.c, cert_staple.c,
+ * certs.c, and tls_*.c. */
 #ifndef QUORATE_PROBE_CERTS_INTERNAL_H
 #define QUORATE_PROBE_CERTS_INTERNAL_H
 
@@ -9,12 +10,15 @@
 
 /* ---- certs.c: verification during a handshake */
 
-/* Installs the callbacks in a client's CTX. An info callback that is there already is still called. */
+/* Installs the callbacks in a client's CTX. An info callback that is there already is still
+ * called. */
 void certs_set_callbacks(SSL_CTX *ctx);
-/* Makes these callbacks verify for CHECK: on every connection of CTX until cert_check_clear(), or on SSL alone. */
+/* Makes these callbacks verify for CHECK: on every connection of CTX until cert_check_clear(), or
+ * on SSL alone. */
 void certs_verify_context(struct certs *certs, SSL_CTX *ctx, struct cert_check *check);
 void certs_verify_connection(struct certs *certs, SSL *ssl, struct cert_check *check);
-/* The place of the context that all connections with this OLDEST_VERSION share. It holds NULL at first; CERTS frees it. */
+/* The place of the context that all connections with this OLDEST_VERSION share. It holds NULL at
+ * first; CERTS frees it. */
 SSL_CTX **certs_shared_context(struct certs *certs, int oldest_version);
 
 /* ---- cert_failure.c */
@@ -61,7 +65,8 @@ enum reason cert_judge(X509_STORE_CTX *ctx, const char *host, int64_t now_wall_m
 
 /* ---- cert_staple.c: the stapled OCSP response */
 
-/* Fills OUT from the N_BYTES at DER, the response to whether LEAF, one of SENT, is revoked. STORE has the trusted certificates. */
+/* Fills OUT from the N_BYTES at DER, the response to whether LEAF, one of SENT, is revoked. STORE
+ * has the trusted certificates. */
 void cert_staple(const unsigned char *der, long n_bytes, X509 *leaf, STACK_OF(X509) * sent,
 	X509_STORE *store, struct ocsp_facts *out);
 

@@ -67,7 +67,8 @@ static X509_CRL *parse(const unsigned char *data, size_t n_bytes)
 static bool is_plain(const X509_CRL *list)
 {
 	for (int i = 0; i < X509_CRL_get_ext_count(list); i++) {
-		/* No variable holds the extension: OpenSSL 4 returns it as const, which version 3 does not accept. */
+		/* No variable holds the extension: OpenSSL 4 returns it as const, which version 3
+		 * does not accept. */
 		int nid = OBJ_obj2nid(X509_EXTENSION_get_object(X509_CRL_get_ext(list, i)));
 		bool is_critical = X509_EXTENSION_get_critical(X509_CRL_get_ext(list, i)) != 0;
 		if (nid == NID_delta_crl || (is_critical && nid != NID_issuing_distribution_point))

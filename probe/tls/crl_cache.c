@@ -100,7 +100,8 @@ struct crl_source *crl_cache_find(
 	return s;
 }
 
-/* The issuer is part of the key, so that no certificate can put a list in the place of another issuer's. */
+/* The issuer is part of the key, so that no certificate can put a list in the place of another
+ * issuer's. */
 static void make_key(struct crl_source *s)
 {
 	EVP_MD_CTX *hash = EVP_MD_CTX_new();

@@ -56,8 +56,8 @@ static int guard_read(BIO *bio, char *data, int n)
 	return got;
 }
 
-/* The BIO of libcurl 8.5 does not report the end of the stream. OpenSSL 3.2 and later would then make an error of a missing
- * close_notify, despite SSL_OP_IGNORE_UNEXPECTED_EOF. */
+/* The BIO of libcurl 8.5 does not report the end of the stream. OpenSSL 3.2 and later would then
+ * make an error of a missing close_notify, despite SSL_OP_IGNORE_UNEXPECTED_EOF. */
 static long guard_control(BIO *bio, int what, long number, void *pointer)
 {
 	const struct tls_guard *guard = BIO_get_data(bio);
@@ -97,8 +97,8 @@ void tls_guard_replace(SSL *ssl, struct tls_guard *guard)
 	BIO_set_data(SSL_get_rbio(ssl), guard);
 }
 
-/* Undocumented: the read BIO can be replaced in this callback, the only one that has the SSL before libcurl's first
- * read. Test: a_turn_has_its_share in tls_guard_test.c. */
+/* Undocumented: the read BIO can be replaced in this callback, the only one that has the SSL before
+ * libcurl's first read. Test: a_turn_has_its_share in tls_guard_test.c. */
 static void on_info(const SSL *ssl, int where, int ret UNUSED)
 {
 	struct tls_guard *guard = tls_guard_of(SSL_get_SSL_CTX(ssl));
@@ -109,8 +109,9 @@ static void on_info(const SSL *ssl, int where, int ret UNUSED)
 }
 
 /*
- * The server chooses the group of a DHE key exchange: one of 8,192 bits takes a quarter of a second,
- * and OpenSSL checks it before any callback can refuse it. No browser offers DHE any more either.
+ * The server chooses the group of a DHE key exchange: one of 8,192 bits takes a quarter of a
+ * second, and OpenSSL checks it before any callback can refuse it. No browser offers DHE any more
+ * either.
  */
 typedef int (*security_fn)(const SSL *, const SSL_CTX *, int, int, int, void *, void *);
 static security_fn default_security_cb; /* OpenSSL's own rules */

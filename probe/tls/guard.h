@@ -26,7 +26,8 @@ struct tls_guard {
 	bool ended;   /* the end of the stream was read */
 	bool timed;   /* arrival times are measured */
 	int fd;       /* the socket, for arrival times; borrowed */
-	int64_t came_at_us; /* when the last bytes read had arrived, by the kernel's clock; 0: not known */
+	/* When the last bytes read had arrived, by the kernel's clock; 0: not known. */
+	int64_t came_at_us;
 	int64_t unread_us; /* how long they had waited */
 	size_t looked_at;  /* unread bytes that arrived no later than that */
 };
@@ -36,7 +37,8 @@ struct tls_guard {
 void tls_guard_attach(SSL_CTX *ctx);
 /* Returns the guard that CTX owns; NULL: it has none. */
 struct tls_guard *tls_guard_of(const SSL_CTX *ctx);
-/* Gives SSL, a connection of a shared CTX that has its BIO, a GUARD of its own, which has to outlive SSL. */
+/* Gives SSL, a connection of a shared CTX that has its BIO, a GUARD of its own, which has to
+ * outlive SSL. */
 void tls_guard_filter(SSL *ssl, struct tls_guard *guard);
 /* Gives SSL, which tls_guard_filter() has prepared, another GUARD. */
 void tls_guard_replace(SSL *ssl, struct tls_guard *guard);

@@ -61,7 +61,8 @@ static int keep_group(const OSSL_PARAM *group, void *arg UNUSED)
 	return offered[n_offered++] != NULL;
 }
 
-/* Copies the algorithms of OPERATION that have one of NAMES and all FEATURES in their properties. Returns their number. */
+/* Copies the algorithms of OPERATION that have one of NAMES and all FEATURES in their properties.
+ * Returns their number. */
 static size_t pick(
 	int operation, const char *const *names, const char *const *features, OSSL_ALGORITHM *out)
 {
@@ -117,8 +118,8 @@ static int init(const OSSL_CORE_HANDLE *handle UNUSED, const OSSL_DISPATCH *in U
 		{OSSL_FUNC_PROVIDER_QUERY_OPERATION, (void (*)(void))query},
 		{OSSL_FUNC_PROVIDER_GET_CAPABILITIES, (void (*)(void))get_capabilities}, {0, NULL}};
 	*out = functions;
-	/* Undocumented: the default provider's implementations work under another provider that passes their
-	 * context on. Test: openssl_trim_test.c. */
+	/* Undocumented: the default provider's implementations work under another provider that
+	 * passes their context on. Test: openssl_trim_test.c. */
 	*ctx = OSSL_PROVIDER_get0_provider_ctx(base);
 	return 1;
 }
@@ -132,7 +133,8 @@ static int count_other(OSSL_PROVIDER *provider, void *arg)
 	return 1;
 }
 
-/* Whether the machine's OpenSSL has its default configuration, so that ours differs only in speed. */
+/* Whether the machine's OpenSSL has its default configuration, so that ours differs only in
+ * speed. */
 static bool is_plain(void)
 {
 	int others = 0;

@@ -14,12 +14,12 @@
 #include <stdbool.h>
 
 /*
- * Makes that context this thread's default for every OpenSSL call that names no library context, libcurl's
- * connections included, until the process ends; the second call does nothing. Returns false, and
- * changes nothing, with any other version than 3.0, and where the machine's configuration loads
- * other providers, demands FIPS or names a group that is left out: its administrator's choice stands.
- * No private key can be read from a file in this thread afterwards, unless the global context is
- * named: no check needs that.
+ * Makes that context this thread's default for every OpenSSL call that names no library context,
+ * libcurl's connections included, until the process ends; the second call does nothing. Returns
+ * false, and changes nothing, with any other version than 3.0, and where the machine's
+ * configuration loads other providers, demands FIPS or names a group that is left out: its
+ * administrator's choice stands. No private key can be read from a file in this thread afterwards,
+ * unless the global context is named: no check needs that.
  */
 bool openssl_trim_use(void);
 

@@ -71,7 +71,8 @@ static char *plain_name(const char *name)
 	return out;
 }
 
-/* Tools also differ in the order of the attributes, so each part of "C=US, O=Example" is searched on its own. */
+/* Tools also differ in the order of the attributes, so each part of "C=US, O=Example" is searched
+ * on its own. */
 static bool issuer_has(const char *issuer, const char *expected)
 {
 	char *name = plain_name(issuer), *wanted = plain_name(expected), *rest = wanted, *part;

@@ -32,7 +32,8 @@ void tls_setup_init(
 	check->alpn = m->request->alpn.n > 0 ? &m->request->alpn : NULL;
 }
 
-/* OpenSSL needs 3 % of a handshake's time to build the list, and a new context nearly always has it already. */
+/* OpenSSL needs 3 % of a handshake's time to build the list, and a new context nearly always has it
+ * already. */
 static void use_default_ciphers(SSL_CTX *ctx)
 {
 	static STACK_OF(SSL_CIPHER) * wanted;
@@ -47,7 +48,8 @@ static void use_default_ciphers(SSL_CTX *ctx)
 		wanted = sk_SSL_CIPHER_dup(SSL_CTX_get_ciphers(ctx));
 }
 
-/* Sets every value in which libcurl's contexts, OpenSSL's defaults and the host's openssl.cnf could differ. */
+/* Sets every value in which libcurl's contexts, OpenSSL's defaults and the host's openssl.cnf could
+ * differ. */
 static void configure(SSL_CTX *ctx, int oldest)
 {
 	SSL_CTX_set_min_proto_version(ctx, TLS1_VERSION + oldest);
@@ -58,8 +60,11 @@ static void configure(SSL_CTX *ctx, int oldest)
 	else if (SSL_CTX_get_security_level(ctx) > SECURITY_LEVEL_MAX)
 		SSL_CTX_set_security_level(ctx, SECURITY_LEVEL_MAX);
 	use_default_ciphers(ctx);
-	/* SSL_OP_ALL pads a ClientHello of 256 to 511 bytes, on which some load balancers hang (RFC 7685). Servers without
-	 * RFC 5746 are old, not down: browsers open them, and OpenSSL never renegotiates with them. */
+	/*
+	 * SSL_OP_ALL pads a ClientHello of 256 to 511 bytes, on which some load balancers hang (RFC
+	 * 7685). Servers without RFC 5746 are old, not down: browsers open them, and OpenSSL never
+	 * renegotiates with them.
+	 */
 	SSL_CTX_set_options(ctx, (SSL_OP_ALL & ~SSL_OP_DONT_INSERT_EMPTY_FRAGMENTS) |
 					 SSL_OP_LEGACY_SERVER_CONNECT | SSL_OP_NO_COMPRESSION |
 					 SSL_OP_NO_TICKET);
@@ -81,7 +86,8 @@ void tls_setup_reuse(struct certs *certs, const SSL *ssl, struct cert_check *che
 	certs_verify_context(certs, SSL_get_SSL_CTX(ssl), check);
 }
 
-/* Sends the name as browsers and libcurl do: in lower case and without the root's dot, and never an address (RFC 6066). */
+/* Sends the name as browsers and libcurl do: in lower case and without the root's dot, and never an
+ * address (RFC 6066). */
 static void set_server_name(SSL *ssl, const char *host)
 {
 	struct sockaddr_storage literal;
@@ -136,8 +142,8 @@ void tls_setup_established(struct cert_check *check, SSL *ssl)
 {
 	const unsigned char *alpn = NULL;
 	unsigned n_alpn = 0;
-	/* Many servers close without close_notify, which browsers accept. The protocol above TLS still shows a truncated
-	 * response. During the handshake such an end is an error. */
+	/* Many servers close without close_notify, which browsers accept. The protocol above TLS
+	 * still shows a truncated response. During the handshake such an end is an error. */
 	SSL_set_options(ssl, SSL_OP_IGNORE_UNEXPECTED_EOF);
 	mem_set(&check->facts.tls_version, SSL_get_version(ssl));
 	mem_set(&check->facts.cipher, SSL_get_cipher_name(ssl));

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * With each read, TCP reports the time of the last packet that was touched. A read that neither consumes bytes (MSG_PEEK) nor copies them (MSG_TRUNC) touches all waiting ones. The time is that of
- * the wall clock. Therefore only its difference to the present wall-clock time is used.
+ * With each read, TCP reports the time of the last packet that was touched. A read that neither
+ * consumes bytes (MSG_PEEK) nor copies them (MSG_TRUNC) touches all waiting ones. The time is that
+ * of the wall clock. Therefore only its difference to the present wall-clock time is used.
  *
  * That packet is the last one of the stream, not the last one to arrive. If an earlier one was lost
  * or overtaken, nothing could be read until the gap was filled. TCP also notes when it last got
@@ -49,8 +50,10 @@ int64_t arrival_instant_us(int64_t now_us, int64_t wall_us, int64_t stamp_us)
 	return age_us >= 0 && age_us <= (int64_t)TIMEOUT_MAX_MS * 1000 ? now_us - age_us : 0;
 }
 
-/* Returns AT_US, or a later instant if the bytes of FD may not have been readable since then. Linux
- * counts packets that are out of order since 5.4. Before that, a gap of two ticks can go unnoticed. */
+/*
+ * Returns AT_US, or a later instant if the bytes of FD may not have been readable since then. Linux
+ * counts packets that are out of order since 5.4. Before that, a gap of two ticks can go unnoticed.
+ */
 static int64_t readable_since_us(int fd, int64_t at_us, int64_t now_us)
 {
 	struct tcp_info info = {0};

@@ -9,10 +9,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Returns when the newest waiting bytes of the TCP socket FD became readable, as an instant of
+/*
+ * Returns when the newest waiting bytes of the TCP socket FD became readable, as an instant of
  * clock_now_us(), and in *BYTES how many are waiting. Neither the bytes nor an error of the
- * connection are consumed from the socket. 0: none are waiting, or the kernel has not noted the time
- * (before Linux 4.14, and until shortly after the first call). */
+ * connection are consumed from the socket. 0: none are waiting, or the kernel has not noted the
+ * time (before Linux 4.14, and until shortly after the first call).
+ */
 int64_t arrival_newest_us(int fd, size_t *bytes);
 /* Converts the wall-clock time STAMP_US to a monotonic instant. WALL_US is what the wall clock
  * shows at NOW_US. Returns 0 when the result is in the future or older than any check can be: then

@@ -81,7 +81,8 @@ static int read_value(const char **at, const struct unit *unit)
 	return value;
 }
 
-/* One of "5", "5..20", "5..20/3" and "5/10" (from 5 on). Like systemd, refuses a repetition that never repeats. */
+/* One of "5", "5..20", "5..20/3" and "5/10" (from 5 on). Like systemd, refuses a repetition that
+ * never repeats. */
 static int read_range(
 	const char **at, const struct unit *unit, struct calendar_set *set, const char **why)
 {

@@ -30,7 +30,8 @@ static const struct {
 	{"@weekly", "0 0 * * 0"}, {"@monthly", "0 0 1 * *"}, {"@yearly", "0 0 1 1 *"},
 	{"@annually", "0 0 1 1 *"}};
 
-/* Reads a number of at most two digits, or a name, and moves *AT past it. Returns -1 for anything else. */
+/* Reads a number of at most two digits, or a name, and moves *AT past it. Returns -1 for anything
+ * else. */
 static int read_value(const char **at, const struct unit *unit)
 {
 	int value = 0, digits = 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Date placeholders in a user's text, for example in the URL of a report: "…?from={{month_start}}&to={{today}}". All of them are UTC
- * dates. Pure.
+ * Date placeholders in a user's text, for example in the URL of a report:
+ * "…?from={{month_start}}&to={{today}}". All of them are UTC dates. Pure.
  */
 #ifndef QUORATE_BASE_DATE_TEXT_H
 #define QUORATE_BASE_DATE_TEXT_H
@@ -16,7 +16,8 @@
 bool date_text_has(const char *text);
 /* What is wrong with the dates in TEXT, as the end of a sentence about it; NULL: nothing. */
 const char *date_text_problem(const char *text);
-/* Returns TEXT with its placeholders filled in for WALL_MS; the caller frees it. Unknown placeholders stay as they are. */
+/* Returns TEXT with its placeholders filled in for WALL_MS; the caller frees it. Unknown
+ * placeholders stay as they are. */
 char *date_text_fill(const char *text, int64_t wall_ms);
 
 #endif

@@ -16,7 +16,8 @@ static const char *skip_string(const char *text)
 	return text + 1;
 }
 
-/* Writes the real at FROM, which has N bytes, to TO with as few digits as possible. Returns its new length, at most N. */
+/* Writes the real at FROM, which has N bytes, to TO with as few digits as possible. Returns its new
+ * length, at most N. */
 static size_t shorten(char *to, const char *from, size_t n)
 {
 	double value = strtod(from, NULL);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* JSON as text, with each decimal in its shortest form. jansson 2.14 writes 17 digits: 19.99 becomes 19.989999999999998. */
+/* JSON as text, with each decimal in its shortest form. jansson 2.14 writes 17 digits: 19.99
+ * becomes 19.989999999999998. */
 #ifndef QUORATE_BASE_DUMP_H
 #define QUORATE_BASE_DUMP_H
 

@@ -13,7 +13,8 @@
  * base64url has "-", "_" and no padding. */
 size_t base64_encode(char *out, const void *data, size_t size_bytes);
 size_t base64url_encode(char *out, const void *data, size_t size_bytes);
-/* Decodes LENGTH characters without padding to OUT, which has room for as many bytes. Returns the size, or -1. */
+/* Decodes LENGTH characters without padding to OUT, which has room for as many bytes. Returns the
+ * size, or -1. */
 ssize_t base64url_decode(void *out, const char *text, size_t length);
 
 /* Writes two digits in lower case for each byte, and a NUL. */

@@ -117,7 +117,8 @@ static int write_all(int fd, const char *data, size_t size_bytes)
 	return 0;
 }
 
-/* A directory may be writable without being readable, and some file systems cannot synchronize one. */
+/* A directory may be writable without being readable, and some file systems cannot synchronize
+ * one. */
 static int sync_directory(const char *folder)
 {
 	int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

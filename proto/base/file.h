@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Reading and replacing whole files. All functions set errno when they fail, and may be called from any thread. */
+/* Reading and replacing whole files. All functions set errno when they fail, and may be called from
+ * any thread. */
 #ifndef QUORATE_BASE_FILE_H
 #define QUORATE_BASE_FILE_H
 
@@ -7,19 +8,22 @@
 
 #include <sys/types.h>
 
-/* Both append to INTO up to the end of the file, and return 0 or -1. EFBIG: the limit of INTO is exceeded. */
+/* Both append to INTO up to the end of the file, and return 0 or -1. EFBIG: the limit of INTO is
+ * exceeded. */
 MUST_CHECK int file_read_fd(int fd, struct buf *into);
 /* OPEN_FLAGS: 0, O_NOFOLLOW or O_NONBLOCK. */
 MUST_CHECK int file_read(const char *path, int open_flags, struct buf *into);
 /* Like file_read(), but returns the content with a NUL at its end, or NULL. The caller frees it. */
 char *file_read_text(const char *path, int open_flags, size_t max_bytes);
-/* For secrets, of which no copy may remain: reads until the end of the file or until OUT is full. Returns the size, or -1. */
+/* For secrets, of which no copy may remain: reads until the end of the file or until OUT is full.
+ * Returns the size, or -1. */
 MUST_CHECK ssize_t file_read_secret(int fd, char *out, size_t room);
 
 enum file_flags {
 	FILE_NO_SYNC = 1, /* does not wait for the disk, so a power failure may lose the file */
-	FILE_KEEP_OWNER =
-		2, /* owner and mode are those of the replaced file, if there is one; the umask does not apply */
+	/* owner and mode are those of the replaced file, if there is one; the umask does not
+	 * apply */
+	FILE_KEEP_OWNER = 2,
 	FILE_FOLDER_OWNER =
 		4 /* if root writes the file, it belongs to the owner of its directory */
 };

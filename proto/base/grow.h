@@ -5,7 +5,8 @@
 
 #include "proto/base/mem.h"
 
-/* Returns ITEMS, of which N are in use, with room for one more. The capacity *ROOM begins with FIRST_ROOM, and then doubles. */
+/* Returns ITEMS, of which N are in use, with room for one more. The capacity *ROOM begins with
+ * FIRST_ROOM, and then doubles. */
 static inline void *mem_grow(
 	void *items, size_t n, size_t *room, size_t first_room, size_t item_bytes)
 {

@@ -12,7 +12,8 @@ enum html_flags {
 
 /* What replaces C; NULL if it stays as it is. */
 const char *html_replacement(char c, unsigned flags);
-/* Adds TEXT so that nothing in it is markup. Returns 0, or -1 when OUT is full; then it has a part of TEXT. */
+/* Adds TEXT so that nothing in it is markup. Returns 0, or -1 when OUT is full; then it has a part
+ * of TEXT. */
 MUST_CHECK int html_escape(struct buf *out, const char *text, unsigned flags);
 
 #endif

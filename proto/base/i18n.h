@@ -23,13 +23,15 @@ struct translation {
 const struct translation *i18n_use(const struct translation *catalog);
 const struct translation *i18n_current(void);
 
-/* The translation of ENGLISH in CATALOG (may be NULL), or else ENGLISH. Never pass a user's text. */
+/* The translation of ENGLISH in CATALOG (may be NULL), or else ENGLISH. Never pass a user's
+ * text. */
 const char *i18n_lookup(const struct translation *catalog, const char *english)
 	__attribute__((format_arg(2)));
 /* The same in the current catalog. */
 const char *tr(const char *english) __attribute__((format_arg(1)));
 
-/* snprintf() with the translation of FORMAT. A result that is too long is cut between characters. */
+/* snprintf() with the translation of FORMAT. A result that is too long is cut between
+ * characters. */
 void tr_format(char *out, size_t size, const char *format, ...) PRINTF_LIKE(3, 4);
 void tr_vformat(char *out, size_t size, const char *format, va_list args) PRINTF_LIKE(3, 0);
 

@@ -13,8 +13,8 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/* The buffer size for a file whose text has at most N bytes in UTF-8: twice as much for UTF-16, a byte
- * order mark, an end of line, and one byte that shows that the file is too long. */
+/* The buffer size for a file whose text has at most N bytes in UTF-8: twice as much for UTF-16, a
+ * byte order mark, an end of line, and one byte that shows that the file is too long. */
 #define INPUT_ROOM(n) (2 * (n) + 2 + 4 + 1)
 
 /*

@@ -30,7 +30,8 @@ static char *field_start(const char *key, size_t n)
 	return out;
 }
 
-/* Appends the value at *AT, without its quotes, to START, which is freed. Moves *AT past the value. */
+/* Appends the value at *AT, without its quotes, to START, which is freed. Moves *AT past the
+ * value. */
 static char *with_value(char *start, const char **at)
 {
 	const char *from = *at;

@@ -13,9 +13,11 @@ json_t *json_strings(const struct strings *list);
 json_t *json_pick(const json_t *from, const char *const *names);
 /* Adds to the array "warnings" of OBJECT. Takes ownership of MESSAGE. */
 void json_add_warning(json_t *object, const char *path, json_t *message);
-/* TEXT as a JSON string between BEFORE and AFTER; invalid UTF-8 becomes "". The caller frees the result. */
+/* TEXT as a JSON string between BEFORE and AFTER; invalid UTF-8 becomes "". The caller frees the
+ * result. */
 char *json_quote(const char *before, const char *text, const char *after);
-/* Returns TAKE as compact text, with additional FLAGS of jansson, and releases TAKE. The caller frees the result. */
+/* Returns TAKE as compact text, with additional FLAGS of jansson, and releases TAKE. The caller
+ * frees the result. */
 char *json_text(json_t *take, size_t flags);
 
 #endif

@@ -7,7 +7,8 @@
 #include <stdint.h>
 #include <string.h>
 
-/* Admits BURST events at once, and one more every INTERVAL_MS. *DEBT_MS is the instant at which the whole burst is available again. */
+/* Admits BURST events at once, and one more every INTERVAL_MS. *DEBT_MS is the instant at which the
+ * whole burst is available again. */
 static inline bool leaky_bucket_admit(
 	int64_t *debt_ms, int64_t now_ms, int64_t burst, int64_t interval_ms)
 {
@@ -26,7 +27,8 @@ struct debtor {
 	int64_t debt_until_ms;
 };
 
-/* The debt of NETWORK among the N entries of ALL. A new network replaces the one with the smallest debt. */
+/* The debt of NETWORK among the N entries of ALL. A new network replaces the one with the smallest
+ * debt. */
 static inline int64_t *debt_of(struct debtor *all, size_t n, const struct in6_addr *network)
 {
 	struct debtor *least = all;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Quotes the program's own messages for the log. They end with a remedy, which log_quote() would cut off. */
+/* Quotes the program's own messages for the log. They end with a remedy, which log_quote() would
+ * cut off. */
 #ifndef QUORATE_BASE_LOG_LONG_H
 #define QUORATE_BASE_LOG_LONG_H
 

@@ -27,8 +27,8 @@ static bool is_login(const char *text, size_t n, bool has_scheme)
 
 char *login_hide(const char *text)
 {
-	char *out = mem_alloc(strlen(text) * 2 + 1),
-	     *to = out; /* a login of one character becomes longer: "a:@" */
+	/* A login of one character becomes longer: "a:@". */
+	char *out = mem_alloc(strlen(text) * 2 + 1), *to = out;
 
 	while (*text) {
 		size_t n = strcspn(text, BETWEEN);

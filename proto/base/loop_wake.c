@@ -21,7 +21,8 @@ struct loop_waker {
 	atomic_bool is_woken;
 };
 
-/* ---- signals. libevent's own handler loses a signal that arrives in the last turn before its watcher is stopped. */
+/* ---- signals. libevent's own handler loses a signal that arrives in the last turn before its
+ * watcher is stopped. */
 
 static atomic_bool arrived[NSIG];
 static struct loop_waker *_Atomic wakers[NSIG];

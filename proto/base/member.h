@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Members of JSON objects. Unlike in value_text(), a name is no path and numbers are not converted. */
+/* Members of JSON objects. Unlike in value_text(), a name is no path and numbers are not
+ * converted. */
 #ifndef QUORATE_BASE_MEMBER_H
 #define QUORATE_BASE_MEMBER_H
 
@@ -7,7 +8,8 @@
 #include <stdbool.h>
 #include <string.h>
 
-/* The member NAME of OBJECT, borrowed. NULL if it is absent or no string, or if OBJECT is no object. */
+/* The member NAME of OBJECT, borrowed. NULL if it is absent or no string, or if OBJECT is no
+ * object. */
 static inline const char *member_text(const json_t *object, const char *name)
 {
 	return json_string_value(json_object_get(object, name));
@@ -21,7 +23,8 @@ static inline const char *member_text_or_empty(const json_t *object, const char 
 	return text ? text : "";
 }
 
-/* The member NAME of OBJECT, borrowed. If it is absent, MAKE (json_object or json_array) creates it. */
+/* The member NAME of OBJECT, borrowed. If it is absent, MAKE (json_object or json_array) creates
+ * it. */
 static inline json_t *member_or_add(json_t *object, const char *name, json_t *(*make)(void))
 {
 	if (!json_object_get(object, name))
@@ -49,7 +52,8 @@ static inline bool member_is_true(const json_t *object, const char *name)
 	return json_is_true(json_object_get(object, name));
 }
 
-/* The index of NAME in NAMES, which is NULL-terminated. OTHERWISE if NAME is NULL or not among them. */
+/* The index of NAME in NAMES, which is NULL-terminated. OTHERWISE if NAME is NULL or not among
+ * them. */
 static inline int name_index(const char *const *names, const char *name, int otherwise)
 {
 	for (int i = 0; name && names[i]; i++)

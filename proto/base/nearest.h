@@ -12,7 +12,8 @@ const char *nearest_name(const char *name, const char *const *candidates, size_t
 /* Writes the end of a sentence to OUT: ", did you mean 'NEAR'?", or nothing when NEAR is NULL.
  * Returns OUT. */
 const char *nearest_hint(const char *near, char out[HINT_SIZE]);
-/* The URL that WORD would be without a typo in "http://" or "https://", or NULL. The caller frees it. */
+/* The URL that WORD would be without a typo in "http://" or "https://", or NULL. The caller frees
+ * it. */
 char *nearest_url(const char *word);
 
 #endif

@@ -217,8 +217,11 @@ static int match_forward(struct pattern *p, const pcre2_code *code, PCRE2_SPTR s
 	return rc == 0 ? 1 : rc; /* 0 means that there was no room for all matches */
 }
 
-/* Returns the result of PCRE2, which also finds out whether the subject is UTF-8. FORWARD_UNTIL_US: the
- * limit for clock_spent_us() of a second search, without backtracking; 0: none, because groups are needed. */
+/*
+ * Returns the result of PCRE2, which also finds out whether the subject is UTF-8. FORWARD_UNTIL_US:
+ * the limit for clock_spent_us() of a second search, without backtracking; 0: none, because groups
+ * are needed.
+ */
 static int match(struct pattern *p, const void *data, size_t n, pcre2_match_data *found,
 	struct watch *w, int64_t forward_until_us)
 {
@@ -248,13 +251,14 @@ enum pattern_found pattern_find(struct pattern *p, const void *data, size_t n, i
 {
 	int64_t began_us = clock_spent_us();
 	bool whole = n_spans <= 1 || pattern_groups(p) == 0;
-	/* A search with backtracking may use half of the time, so that the other one has a chance on a slow
-	 * machine, too. */
+	/* A search with backtracking may use half of the time, so that the other one has a chance
+	 * on a slow machine, too. */
 	int64_t first_us = whole ? *left_us / 2 : *left_us;
 	struct watch w = {
 		.spent_max_us = began_us + first_us, .next_check_at_us = clock_now_us() + first_us};
 
-	/* The match data is not kept for the next search, because it holds all memory that its last match needed. */
+	/* The match data is not kept for the next search, because it holds all memory that its last
+	 * match needed. */
 	pcre2_match_data *found = pcre2_match_data_create_from_pattern(p->code, NULL);
 	ensure(found != NULL);
 	copy_spans(found, 0, spans, n_spans);

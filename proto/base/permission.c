@@ -88,7 +88,8 @@ const char *permission_explain_directory(char *out, size_t size, const char *pat
 	return explain(out, size, path, error, true);
 }
 
-/* chmod alone would lock this user out of another user's file, so the remedy may begin with chown. */
+/* chmod alone would lock this user out of another user's file, so the remedy may begin with
+ * chown. */
 const char *permission_explain_shared(
 	char *out, size_t size, const char *path, const struct stat *st)
 {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Errors about permissions. They name the user that the program runs as, because in a container or a service that is not the user who reads them,
- * and the command that repairs the file. Commands use the number of the user, whose name may exist only inside of a container.
+ * Errors about permissions. They name the user that the program runs as, because in a container or
+ * a service that is not the user who reads them, and the command that repairs the file. Commands
+ * use the number of the user, whose name may exist only inside of a container.
  */
 #ifndef QUORATE_BASE_PERMISSION_H
 #define QUORATE_BASE_PERMISSION_H
@@ -21,8 +22,9 @@ const char *permission_explain_shared(
 	char *out, size_t size, const char *path, const struct stat *st);
 
 /*
- * Whether DIRECTORY is a volume that was given to a group of this process: it has that group, and the setgid bit. Kubernetes does this
- * for fsGroup, and gives the group access to all files again at each mount.
+ * Whether DIRECTORY is a volume that was given to a group of this process: it has that group, and
+ * the setgid bit. Kubernetes does this for fsGroup, and gives the group access to all files again
+ * at each mount.
  */
 bool permission_is_group_volume(const struct stat *directory);
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* English words that agree with a count. A message that has a translation uses one format for each number instead. */
+/* English words that agree with a count. A message that has a translation uses one format for each
+ * number instead. */
 #ifndef QUORATE_BASE_PLURAL_H
 #define QUORATE_BASE_PLURAL_H
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * A task is not in the list while its step runs, so that the step may free it. Tasks are scheduled round-robin, so a long task does not make a short one wait.
+ * A task is not in the list while its step runs, so that the step may free it. Tasks are scheduled
+ * round-robin, so a long task does not make a short one wait.
  */
 #include "proto/base/task.h"
 

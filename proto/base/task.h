@@ -38,7 +38,8 @@ struct task {
 
 /*
  * Calls STEP(arg) from the loop until it returns false. A step takes a millisecond at most, and its
- * last one may free C. From inside of a step, a task must not be started again if the step returns true.
+ * last one may free C. From inside of a step, a task must not be started again if the step returns
+ * true.
  */
 void task_start(struct task *c, struct loop *loop, bool (*step)(void *arg), void *arg);
 void task_stop(struct task *c); /* does nothing if the task is not started */

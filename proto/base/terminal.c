@@ -25,7 +25,8 @@ static struct terminal *terminals;
 
 /* ---- the pieces of a line */
 
-/* Returns the size of the character or the colour sequence at TEXT, and adds its width to *COLUMNS. */
+/* Returns the size of the character or the colour sequence at TEXT, and adds its width to
+ * *COLUMNS. */
 static size_t scan_character(const char *text, int *columns)
 {
 	uint32_t c;
@@ -60,8 +61,8 @@ static bool is_command(const char *text)
 	for (size_t i = 0; i < ARRAY_LEN(programs); i++)
 		if (strlen(programs[i]) == size && strncmp(text, programs[i], size) == 0)
 			return text[size] == ' ' && text[size + 1] != ' ';
-	return strncmp(text, "install -", strlen("install -")) ==
-	       0; /* without an option, it is a verb */
+	/* Without an option, it is a verb. */
+	return strncmp(text, "install -", strlen("install -")) == 0;
 }
 
 /* The size of the word at TEXT. One that opens a quotation reaches to its end. */
@@ -101,8 +102,8 @@ static size_t piece_size(const char *text, int columns)
 		return quoted;
 	if (width_of(text, word) <= columns || url_find_authority(text, word))
 		return word;
-	/* Japanese and compact JSON have no blanks. If they fill a line, they may break after a wide
-	 * character, or between members. */
+	/* Japanese and compact JSON have no blanks. If they fill a line, they may break after a
+	 * wide character, or between members. */
 	for (size_t size = 0; size < word;) {
 		int width = 0;
 		size += scan_character(text + size, &width);

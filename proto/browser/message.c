@@ -155,8 +155,8 @@ void browser_message_clear(struct browser_message *m)
 	if (m->type == BROWSER_PICTURE)
 		free(m->picture.jpeg);
 	else if (schema_of(m->type) != NULL)
-		schema_clear(
-			schema_of(m->type), &m->order); /* all members of the union begin here */
+		/* All members of the union begin here. */
+		schema_clear(schema_of(m->type), &m->order);
 	memset(m, 0, sizeof(*m));
 }
 
@@ -261,7 +261,8 @@ enum browser_receipt browser_message_receive(
 		packet.msg_controllen = CMSG_LEN(sizeof(int)); /* without room for a second one */
 	}
 	ssize_t n = recvmsg(fd, &packet, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
-	/* A peer that closes with unread messages causes ECONNRESET once, ahead of what it has sent. */
+	/* A peer that closes with unread messages causes ECONNRESET once, ahead of what it has
+	 * sent. */
 	if (n == -1 && (errno == EAGAIN || errno == EINTR || errno == ECONNRESET))
 		receipt = RECEIPT_NOTHING_YET;
 	else if (n <= 0)

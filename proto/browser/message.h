@@ -11,12 +11,14 @@
  *               <-           PICTURE   optional
  *                            closes, after the browser has exited
  *
- * A packet is one letter for the type, followed by JSON or, in a PICTURE, by a JPEG. The probe ends a check
- * early by closing. quorate-browser runs beside pages that may be hostile, so the probe trusts nothing that it
- * sends. It declines an order with unknown members, because it would check less than was asked for.
+ * A packet is one letter for the type, followed by JSON or, in a PICTURE, by a JPEG. The probe ends
+ * a check early by closing. quorate-browser runs beside pages that may be hostile, so the probe
+ * trusts nothing that it sends. It declines an order with unknown members, because it would check
+ * less than was asked for.
  *
- * The two programs may be of different versions. So a new member of an order is omitted while the monitor does not use it,
- * and a new kind of failure is a `cause` beside an `end` that every probe knows.
+ * The two programs may be of different versions. So a new member of an order is omitted while the
+ * monitor does not use it, and a new kind of failure is a `cause` beside an `end` that every probe
+ * knows.
  */
 #ifndef QUORATE_BROWSER_MESSAGE_H
 #define QUORATE_BROWSER_MESSAGE_H
@@ -64,8 +66,8 @@ struct browser_order {
 	int64_t timeout_ms;
 	bool verify;                   /* verify certificates */
 	struct strings secret_origins; /* of the target, as a browser writes them */
-	struct strings
-		credential_hosts; /* they also get secrets and headers; IPv6 addresses have no brackets */
+	/* They also get secrets and headers; IPv6 addresses have no brackets. */
+	struct strings credential_hosts;
 	struct list headers;  /* of struct browser_header */
 	bool allow_downgrade; /* the visit continues on http, without the headers */
 	int picture;          /* enum browser_picture_wish */
@@ -84,7 +86,8 @@ struct browser_connect {
 
 enum browser_end {
 	BROWSER_END_DONE,
-	BROWSER_END_NOT_LOADED, /* the detail is the browser's error, such as net::ERR_CERT_DATE_INVALID */
+	/* The detail is the browser's error, such as net::ERR_CERT_DATE_INVALID. */
+	BROWSER_END_NOT_LOADED,
 	BROWSER_END_STATUS,
 	BROWSER_END_TIMEOUT,
 	BROWSER_END_TEXT_MISSING,
@@ -147,8 +150,8 @@ void browser_message_clear(struct browser_message *m);
 MUST_CHECK int browser_message_send(int fd, const struct browser_message *m, int passed_fd);
 
 enum browser_receipt { RECEIPT_MESSAGE, RECEIPT_NOTHING_YET, RECEIPT_CLOSED, RECEIPT_INVALID };
-/* Receives one message without waiting. *PASSED_FD becomes the descriptor that came with it, or -1. If PASSED_FD
- * is NULL, descriptors are discarded. */
+/* Receives one message without waiting. *PASSED_FD becomes the descriptor that came with it, or -1.
+ * If PASSED_FD is NULL, descriptors are discarded. */
 enum browser_receipt browser_message_receive(
 	int fd, struct browser_message *out, int *passed_fd, struct problems *problems);
 

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * The first line of a connection that carries a stream of the link through the coordinator's door, and the door's
- * response to it. Each is one line of JSON, at most PREFACE_MAX_BYTES with its newline: both sides read that many
- * bytes at most before they know who the peer is.
+ * The first line of a connection that carries a stream of the link through the coordinator's door,
+ * and the door's response to it. Each is one line of JSON, at most PREFACE_MAX_BYTES with its
+ * newline: both sides read that many bytes at most before they know who the peer is.
  *
  *   probe: {"type":"preface","version":1,"stream":"report","probe":"tokyo-1","token":"…"}
- *   door:  {"type":"accepted"}   or   {"type":"refused","code":"unauthorized","detail":"…"} and closes
+ *   door:  {"type":"accepted"}
+ *   or:    {"type":"refused","code":"unauthorized","detail":"…"} and closes
  *
  * The stream "doctor" is only a query: the door validates the preface as usual, responds with
  * struct preface_facts, and closes. The probe's open connections are not affected.
@@ -51,8 +52,8 @@ struct preface_answer {
 
 extern const struct schema preface_schema, preface_facts_schema, preface_answer_schema;
 
-/* Writes the line with its newline, and a NUL after it. Returns its length without the NUL, or -1: it does not fit into
- * ROOM or PREFACE_MAX_BYTES. */
+/* Writes the line with its newline, and a NUL after it. Returns its length without the NUL, or -1:
+ * it does not fit into ROOM or PREFACE_MAX_BYTES. */
 MUST_CHECK int preface_encode(const struct preface *p, char *out, size_t room);
 MUST_CHECK int preface_answer_encode(const struct preface_answer *a, char *out, size_t room);
 

@@ -8,7 +8,8 @@
 #ifndef TCP_RTO_MAX_MS /* the headers of Debian 12 do not have it */
 #define TCP_RTO_MAX_MS 44
 #endif
-/* The smallest maximum retransmission timeout that the kernel accepts. After a few losses, its own estimate is often far too high. */
+/* The smallest maximum retransmission timeout that the kernel accepts. After a few losses, its own
+ * estimate is often far too high. */
 #define PAUSE_MAX_MS 1000
 
 void thin_stream_begin(int fd)

@@ -10,7 +10,8 @@
  * follow at constant intervals, and from Linux 6.15 on none waits for more than a second.
  */
 void thin_stream_begin(int fd);
-/* To be called after the handshake. Selects a congestion control with which the kernel treats the connection as a thin stream. */
+/* To be called after the handshake. Selects a congestion control with which the kernel treats the
+ * connection as a thin stream. */
 void thin_stream_set(int fd);
 
 #endif

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Rules for monitors of the type browser. Only the browser can tell whether a selector is valid CSS. */
+/* Rules for monitors of the type browser. Only the browser can tell whether a selector is valid
+ * CSS. */
 #include "proto/monitor/browser.h"
 
 #include "proto/base/mem.h"
@@ -94,7 +95,8 @@ int selectors_check(const void *value, const char **why)
 	return 0;
 }
 
-/* WebDriver types a line feed as Enter, which would submit the form of a monitor that is repeated at once. */
+/* WebDriver types a line feed as Enter, which would submit the form of a monitor that is repeated
+ * at once. */
 int browser_fill_check(const void *value, const char **why)
 {
 	const struct pairs *fill = value;

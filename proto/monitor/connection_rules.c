@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Rules for connections, TLS, dialogues and datagrams (types tcp, tls and udp) that involve several fields. */
+/* Rules for connections, TLS, dialogues and datagrams (types tcp, tls and udp) that involve several
+ * fields. */
 #include "proto/base/escape.h"
 #include "proto/base/url.h"
 #include "proto/base/utf8.h"

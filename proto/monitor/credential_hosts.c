@@ -15,7 +15,8 @@ struct origin {
 	bool https;
 };
 
-/* Fails for other schemes, and for an authority with a login, whose first part only looks like a host. */
+/* Fails for other schemes, and for an authority with a login, whose first part only looks like a
+ * host. */
 static bool origin_of(const char *url, struct origin *out)
 {
 	const struct url parts = url_split(url);

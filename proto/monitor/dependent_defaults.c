@@ -45,7 +45,8 @@ static int method_of(const json_t *request)
 	return -1;
 }
 
-/* Whether a request of MONITOR changes something at the target. monitor_changes_target() is the equivalent for a decoded monitor. */
+/* Whether a request of MONITOR changes something at the target. monitor_changes_target() is the
+ * equivalent for a decoded monitor. */
 static bool changes_target(const json_t *monitor)
 {
 	static const char *const sent[] = {"body", "form", "json", "click"};
@@ -79,7 +80,8 @@ bool monitor_asks_for_tls(const json_t *request)
 	       dialogue_starts_tls(json_object_get(request, "dialogue"));
 }
 
-/* Whether MONITOR, as the user wrote it, uses TLS. monitor_uses_tls() is the equivalent for a decoded monitor. */
+/* Whether MONITOR, as the user wrote it, uses TLS. monitor_uses_tls() is the equivalent for a
+ * decoded monitor. */
 static bool watches_certificates(const json_t *monitor)
 {
 	switch (check_traits(kind_of(monitor))->tls) {
@@ -113,7 +115,8 @@ static void fill_in_registration(json_t *monitor)
 				REGISTRATION_CRITICAL));
 }
 
-/* A probe runs one browser at a time, so a second round would wait for the first one to time out. */
+/* A probe runs one browser at a time, so a second round would wait for the first one to time
+ * out. */
 static void fill_in_browser(json_t *monitor)
 {
 	json_t *quorum = monitor_own_object(monitor, "quorum");

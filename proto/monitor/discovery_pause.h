@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The pause that `quorate discover` adds when a target disappears. Only its reason identifies it, also in released versions. */
+/* The pause that `quorate discover` adds when a target disappears. Only its reason identifies it,
+ * also in released versions. */
 #ifndef QUORATE_DISCOVERY_PAUSE_H
 #define QUORATE_DISCOVERY_PAUSE_H
 

@@ -163,8 +163,8 @@ void dns_check_input(const struct monitor *m, const char *path, struct problems 
 	const char *slash = strchr(m->target, '/'), *arpa = strcasestr(m->target, ".arpa");
 
 	check_answers(m, true, path, problems);
-	if (slash != NULL && arpa == NULL &&
-		strstr(slash, "._") == NULL) /* DNS-SD names may contain any character */
+	/* DNS-SD names may contain any character. */
+	if (slash != NULL && arpa == NULL && strstr(slash, "._") == NULL)
 		problems_add_at(problems, path, "target",
 			"'%.80s' has a path; accepted: a name to look up", m->target);
 }

@@ -12,7 +12,9 @@ struct complaint {
 	char *name;
 	int line, column;
 	char *path, *message;
-	char *about; /* the first monitor that uses an invalid default; NULL: the error is in the monitor itself */
+	/* The first monitor that uses an invalid default; NULL: the error is in the monitor
+	 * itself. */
+	char *about;
 };
 
 /* Where a monitor was written. */

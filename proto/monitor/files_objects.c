@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The objects of files other than monitors. They are only collected here, each with its position for error messages: the
- * coordinator has their schemas, and validates them.
+ * The objects of files other than monitors. They are only collected here, each with its position
+ * for error messages: the coordinator has their schemas, and validates them.
  */
 #include "proto/monitor/files_internal.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads directories, files and their documents, and finds the monitors in them: what people write, and what
- * `quorate monitor show` and `quorate monitor list` print as JSON.
+ * Reads directories, files and their documents, and finds the monitors in them: what people write,
+ * and what `quorate monitor show` and `quorate monitor list` print as JSON.
  */
 #include "proto/monitor/files_internal.h"
 
@@ -65,7 +65,8 @@ static int kind_of(const json_t *defaults, const json_t *monitor)
 	return check_kind_find(type);
 }
 
-/* Removes the TLS defaults from COMPLETE, which does not use TLS. They are meant for other monitors of the file. */
+/* Removes the TLS defaults from COMPLETE, which does not use TLS. They are meant for other monitors
+ * of the file. */
 static void drop_tls(json_t *complete, const json_t *own)
 {
 	static const char *const about_tls[][2] = {{"request", "server_name"}, {"request", "alpn"},
@@ -147,7 +148,8 @@ json_t *files_complete(const json_t *defaults, const json_t *monitor)
 	/* A default interval is not meant for queries to registries. */
 	if (kind == CHECK_REGISTRATION && !json_object_get(monitor, "interval"))
 		json_object_del(complete, "interval");
-	/* Nor are general times and headers meant for a browser, unless the defaults are those of browsers. */
+	/* Nor are general times and headers meant for a browser, unless the defaults are those of
+	 * browsers. */
 	if (kind == CHECK_BROWSER && kind_of(defaults, NULL) != CHECK_BROWSER) {
 		drop_default(complete, monitor, "interval");
 		drop_default(complete, monitor, "timeout");

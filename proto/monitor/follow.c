@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * "follow: true" means what a browser does: HOPS_MAX redirects, with cookies. It exists only in the input form. Stored
- * monitors and messages have the number and request.cookies, which every released version reads, and in them a step without
- * a number follows five. So probes of all versions agree, and a stored monitor keeps its meaning in both directions.
+ * "follow: true" means what a browser does: HOPS_MAX redirects, with cookies. It exists only in the
+ * input form. Stored monitors and messages have the number and request.cookies, which every
+ * released version reads, and in them a step without a number follows five. So probes of all
+ * versions agree, and a stored monitor keeps its meaning in both directions.
  */
 #include "proto/monitor/follow.h"
 
@@ -15,7 +16,8 @@ static const json_t *option_of(const json_t *monitor, const char *part, const ch
 	return json_object_get(json_object_get(monitor, part), name);
 }
 
-/* Probes of 0.3.0 and older send such a header and the site's cookies as two lines, which many servers reject. */
+/* Probes of 0.3.0 and older send such a header and the site's cookies as two lines, which many
+ * servers reject. */
 static bool has_cookie_header(const json_t *monitor)
 {
 	const char *name;
@@ -98,7 +100,8 @@ void follow_abridge(json_t *monitor, const struct monitor *m)
 {
 	const struct journey_step *steps = m->steps.item;
 
-	/* Otherwise request.cookies would remain, and be rejected, when a user turns `follow` off again. */
+	/* Otherwise request.cookies would remain, and be rejected, when a user turns `follow` off
+	 * again. */
 	if (m->type == CHECK_HTTP && m->expect->follow == HOPS_MAX && m->request->cookies &&
 		!has_cookie_header(monitor)) {
 		json_object_set_new(json_object_get(monitor, "expect"), "follow", json_true());

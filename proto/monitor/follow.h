@@ -10,7 +10,8 @@
 bool follow_is_on(const json_t *monitor);
 /* Whether MONITOR keeps cookies, explicitly or by default. */
 bool follow_keeps_cookies(const json_t *monitor);
-/* Whether MONITOR omits expect.follow, and is valid with it. Only the coordinator knows whether the organization's defaults set it. */
+/* Whether MONITOR omits expect.follow, and is valid with it. Only the coordinator knows whether the
+ * organization's defaults set it. */
 bool follow_would_make_valid(const json_t *monitor);
 
 #endif

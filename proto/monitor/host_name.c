@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The conversion is libidn2's. libcurl offers it too, but only if it was built with that library. */
+/* The conversion is libidn2's. libcurl offers it too, but only if it was built with that
+ * library. */
 #include "proto/monitor/host_name.h"
 
 #include "proto/base/buf.h"

@@ -21,7 +21,8 @@ enum journey_syntax { SYNTAX_TEXT, SYNTAX_REGEX, SYNTAX_POINTER, SYNTAX_SCALAR }
 /* FIELD names the string in messages. The function may replace *TEXT if it owns the step. */
 typedef void (*journey_text_fn)(
 	void *arg, const char *field, char **text, enum journey_syntax syntax);
-/* Calls FN for each string of the expectations of STEP and of its `save`, and for the names in its form. */
+/* Calls FN for each string of the expectations of STEP and of its `save`, and for the names in its
+ * form. */
 void journey_each_text(const struct journey_step *step, journey_text_fn fn, void *arg);
 /* The index of the first step of M that saves NAME, or the number of its steps if none does. */
 size_t journey_saver(const struct monitor *m, const char *name);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Rules for the steps of a journey: which values they may use, and which of their fields exclude each other. */
+/* Rules for the steps of a journey: which values they may use, and which of their fields exclude
+ * each other. */
 #include "proto/monitor/journey.h"
 
 #include "proto/base/i18n.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The table of the steps of a journey or a browser. Rules over several fields are in journey_rules.c and browser_rules.c. */
+/* The table of the steps of a journey or a browser. Rules over several fields are in
+ * journey_rules.c and browser_rules.c. */
 #include "proto/monitor/journey.h"
 
 #include "proto/base/dump.h"

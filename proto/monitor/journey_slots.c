@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * Where {{NAME}} may appear in a journey, besides the URL and the values that a step sends (journey_rules.c has those).
+ * Where {{NAME}} may appear in a journey, besides the URL and the values that a step sends
+ * (journey_rules.c has those).
  *
- * In these fields, a name that no step saves is plain text: an expectation may search for a template that was not rendered.
- * Release 0.1 took all names there as text, so stored monitors are not held to the rules of this file.
+ * In these fields, a name that no step saves is plain text: an expectation may search for a
+ * template that was not rendered. Release 0.1 took all names there as text, so stored monitors are
+ * not held to the rules of this file.
  */
 #include "proto/monitor/journey.h"
 

@@ -7,7 +7,8 @@
 
 #define PORTS_MAX 6
 
-/* The packet has a length of three bytes and the number 0, and begins with the protocol version 10. */
+/* The packet has a length of three bytes and the number 0, and begins with the protocol version
+ * 10. */
 static bool is_mysql_greeting(const uint8_t *in, size_t n)
 {
 	return n > 4 && ((size_t)in[0] | (size_t)in[1] << 8) == n - 4 && in[2] == 0 && in[3] == 0 &&
@@ -20,8 +21,8 @@ static const struct {
 	bool (*greets)(const uint8_t *in, size_t n); /* instead of `greeting` */
 	int starttls;                                /* enum starttls_protocol; -1: none */
 	uint16_t ports[PORTS_MAX];
-	/* Here the service tolerates the goodbye of probe/dialogue/goodbye.c, which also works through a TCP proxy. On all other ports,
-	 * a plain check stays half-open. */
+	/* Here the service tolerates the goodbye of probe/dialogue/goodbye.c, which also works
+	 * through a TCP proxy. On all other ports, a plain check stays half-open. */
 	uint16_t goodbye_ports[PORTS_MAX];
 } services[LOGIN_SERVICE_COUNT] = {
 	[LOGIN_SERVICE_SSH]   = {.greeting = "SSH-", .starttls = -1, .ports = {22}},

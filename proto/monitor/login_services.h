@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The services that count connections without a login against the client's address, by themselves or through fail2ban.
- * The probe chooses by this table how a plain port check ends, and the coordinator warns of checks that have no harmless ending.
- * tests/e2e/test_goodbye.py tries each service with a real server.
+ * The services that count connections without a login against the client's address, by themselves
+ * or through fail2ban. The probe chooses by this table how a plain port check ends, and the
+ * coordinator warns of checks that have no harmless ending. tests/e2e/test_goodbye.py tries each
+ * service with a real server.
  */
 #ifndef QUORATE_PROTO_LOGIN_SERVICES_H
 #define QUORATE_PROTO_LOGIN_SERVICES_H
@@ -24,11 +25,14 @@ enum login_service {
 
 /* The service that begins a connection with the N bytes of DATA. */
 enum login_service login_service_of_greeting(const void *data, size_t n);
-/* The service of the tcp or tls monitor M, inferred from request.starttls, the greeting that its dialogue expects, or its port. */
+/* The service of the tcp or tls monitor M, inferred from request.starttls, the greeting that its
+ * dialogue expects, or its port. */
 enum login_service login_service_of_monitor(const struct monitor *m);
-/* The options of `monitor add` for a check that needs a response from the service at PORT. NULL: it is no such service. */
+/* The options of `monitor add` for a check that needs a response from the service at PORT. NULL: it
+ * is no such service. */
 const char *login_service_full_check(int port);
-/* Whether a plain check of PORT has to leave the TCP handshake unfinished. GREETED is what an earlier check has recognized. */
+/* Whether a plain check of PORT has to leave the TCP handshake unfinished. GREETED is what an
+ * earlier check has recognized. */
 bool login_service_needs_half_open(int port, enum login_service greeted);
 
 #endif

@@ -120,8 +120,8 @@ void auth_check(const void *object, const char *path, struct problems *problems)
 			auth_scheme_names[a->scheme]);
 	else if (!named && (password || (a->scheme != UNSET && !token)))
 		problems_add_at(problems, path, "user", "is missing; basic and digest need it");
-	else if (named && a->token_url == NULL &&
-		 strchr(a->user, ':') != NULL) /* RFC 7617; OAuth encodes it */
+	/* RFC 7617; OAuth encodes it. */
+	else if (named && a->token_url == NULL && strchr(a->user, ':') != NULL)
 		problems_add_at(problems, path, "user",
 			"has a colon, which only a client ID for token_url may have");
 	else if (named && !password)

@@ -14,7 +14,8 @@
 #include <unistd.h>
 
 struct alias;
-/* Translates the option of ROW with VALUE (NULL: it has none). Returns 0, or -1 after aliases_fail(). */
+/* Translates the option of ROW with VALUE (NULL: it has none). Returns 0, or -1 after
+ * aliases_fail(). */
 typedef int (*alias_fn)(struct aliases *h, const struct alias *row, const char *value);
 
 /* The kind of argument that follows an option. */
@@ -119,7 +120,8 @@ static int status_or_referer(struct aliases *h, const struct alias *row, const c
 							    : add(h, "--header=Referer: ", value);
 }
 
-/* "--expect 200" is a status. Other values belong to the --expect of tcp checks, and are passed on to be rejected. */
+/* "--expect 200" is a status. Other values belong to the --expect of tcp checks, and are passed on
+ * to be rejected. */
 static int expected_status(struct aliases *h, const struct alias *row, const char *value)
 {
 	return add(h, value[0] >= '1' && value[0] <= '9' ? row->ours : row->typed, value);
@@ -174,8 +176,8 @@ static int days(struct aliases *h, const struct alias *row UNUSED, const char *v
 	return value[n] != '\0' ? add(h, "--certificate-days-critical", value + n + 1) : 0;
 }
 
-/* Thresholds of the plugins: seconds, and of pings "100.0,20%", milliseconds and lost packets. OURS is the
- * severity. */
+/* Thresholds of the plugins: seconds, and of pings "100.0,20%", milliseconds and lost packets. OURS
+ * is the severity. */
 static int threshold(struct aliases *h, const struct alias *row, const char *value)
 {
 	const char *comma = strchr(value, ',');
@@ -372,7 +374,8 @@ static const struct alias *find(const struct aliases *h, const char *typed, size
 	return NULL;
 }
 
-/* Copies one of quorate's own options, with its value, as one word. Returns the number of words consumed. */
+/* Copies one of quorate's own options, with its value, as one word. Returns the number of words
+ * consumed. */
 static int copy_known(
 	struct aliases *h, const struct cli_option *o, const char *inside, const char *next)
 {
@@ -401,7 +404,8 @@ static bool fits(enum argument argument, const char *word)
 	return false;
 }
 
-/* INSIDE is the text after "=" in the same word, or NULL. Returns the number of words consumed, or -1. */
+/* INSIDE is the text after "=" in the same word, or NULL. Returns the number of words consumed, or
+ * -1. */
 static int apply_alias(
 	struct aliases *h, const struct alias *row, const char *inside, const char *next)
 {
@@ -431,7 +435,8 @@ static int translate_long_option(struct aliases *h, const char *word, const char
 	return 1;
 }
 
-/* Short options such as "-kL" and "-m5". The first one with a value consumes the rest of the word, or the next word. */
+/* Short options such as "-kL" and "-m5". The first one with a value consumes the rest of the word,
+ * or the next word. */
 static int translate_short_options(struct aliases *h, const char *word, const char *next)
 {
 	for (const char *c = word + 1; *c != '\0'; c++) {

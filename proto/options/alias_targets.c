@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The names that other programs use for types and targets: "icmp", "mx", "tcp://db:5432", "ping https://…". */
+/* The names that other programs use for types and targets: "icmp", "mx", "tcp://db:5432", "ping
+ * https://…". */
 #include "proto/options/aliases_internal.h"
 
 #include "proto/base/lists.h"
@@ -200,7 +201,8 @@ static struct service service_of(struct url_part name)
 	return (struct service){0};
 }
 
-/* "smtp mail.example.com": fails, and suggests the check types for that service. Returns 0 for an unknown service. */
+/* "smtp mail.example.com": fails, and suggests the check types for that service. Returns 0 for an
+ * unknown service. */
 static int reject_service_name(struct aliases *h, const char *word, const char *host)
 {
 	int port = service_of((struct url_part){word, strlen(word)}).port;
@@ -226,14 +228,16 @@ int aliases_reject_operand(struct aliases *h, size_t at)
 	return at + 1 < h->operands.n ? reject_service_name(h, word, h->operands.item[at + 1]) : 0;
 }
 
-/* The warning names the part and does not repeat it, because a path or a query may hold a secret. */
+/* The warning names the part and does not repeat it, because a path or a query may hold a
+ * secret. */
 static void ignore(struct aliases *h, const struct url *url, const char *part)
 {
 	strings_add(
 		&h->ignored, mem_printf("the %s in the target %.*s", part, URL_PART(url->host)));
 }
 
-/* Options apply to all targets, so all schemes must imply the same one. Takes ownership of OPTION, which may be NULL. */
+/* Options apply to all targets, so all schemes must imply the same one. Takes ownership of OPTION,
+ * which may be NULL. */
 static int add_scheme_option(struct aliases *h, char *option)
 {
 	bool first = h->n_targets++ == 0;
@@ -264,7 +268,8 @@ static bool expects_closed(const struct aliases *h)
 	return aliases_has(h, "expect=closed") || aliases_has(h, "closed");
 }
 
-/* A scheme names the type, gives the port, or turns TLS on. One that contradicts the type is an error. */
+/* A scheme names the type, gives the port, or turns TLS on. One that contradicts the type is an
+ * error. */
 static int read_scheme(struct aliases *h, const char *target, const struct url *url)
 {
 	const struct check_traits *traits = check_traits(h->kind);
@@ -347,8 +352,8 @@ static int read_rest(struct aliases *h, const struct url *url)
 		return aliases_fail(h,
 			"the target has a user or password before @; accepted: %s %s",
 			check_kind_names[h->kind], check_traits(h->kind)->word);
-	if (url->path.n > 1 &&
-		url_part_is(url->scheme, "dns")) /* RFC 4501: the host is the name server */
+	/* RFC 4501: the host is the name server. */
+	if (url->path.n > 1 && url_part_is(url->scheme, "dns"))
 		return aliases_fail(h,
 			"the target has a name server and a name; accepted: dns NAME --server HOST");
 	if (url->path.n > 1)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Options are translated one by one. Operands are collected first, and then interpreted together. */
+/* Options are translated one by one. Operands are collected first, and then interpreted
+ * together. */
 #include "proto/options/aliases_internal.h"
 
 #include "proto/base/lists.h"
@@ -225,8 +226,8 @@ static void check_name(struct aliases *h, const char *name, const char *target)
 			name, host);
 }
 
-/* [NAME] TYPE TARGET or [NAME] URL: the target becomes an option, and the name the one operand. Several URLs stay operands, and so do
- * words that state no type, which the command reads. */
+/* [NAME] TYPE TARGET or [NAME] URL: the target becomes an option, and the name the one operand.
+ * Several URLs stay operands, and so do words that state no type, which the command reads. */
 static int read_add(struct aliases *h)
 {
 	size_t n = h->operands.n;

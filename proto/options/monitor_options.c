@@ -124,7 +124,8 @@ static char *value_placeholder(const struct field *f)
 	return text;
 }
 
-/* The values that F accepts, if they are too many to print after the option's name; otherwise NULL. */
+/* The values that F accepts, if they are too many to print after the option's name; otherwise
+ * NULL. */
 static char *long_value_list(const struct field *f)
 {
 	char *words = f->type == FIELD_ENUM ? join_words(f->names, ", ") : NULL;
@@ -299,8 +300,8 @@ struct cli_option *monitor_options_of(const struct monitor_options *o, int kind)
 	for (size_t i = 0; i < o->n; i++)
 		if (o->row[i].variants == 0 || o->row[i].variants & 1u << kind) {
 			table[n] = o->table[i];
-			if (o->row[i].variants !=
-				0) /* KIND makes the prefix "http, redirect: " redundant */
+			/* KIND makes the prefix "http, redirect: " redundant. */
+			if (o->row[i].variants != 0)
 				table[n].help = strstr(table[n].help, ": ") + 2;
 			n++;
 		}
@@ -309,7 +310,8 @@ struct cli_option *monitor_options_of(const struct monitor_options *o, int kind)
 
 /* ---- from words to values */
 
-/* Parses TEXT as a YAML object ("status: 301, location: …" needs no braces). Invalid YAML stays a string. */
+/* Parses TEXT as a YAML object ("status: 301, location: …" needs no braces). Invalid YAML stays a
+ * string. */
 static json_t *yaml_or_text(const char *text)
 {
 	char *braced = mem_printf(*text == '{' ? "%s" : "{%s}", text);
@@ -385,7 +387,8 @@ static json_t *add_pair(const struct field *f, json_t *pairs, const char *text)
 	return pairs;
 }
 
-/* The value of an option with the argument TEXT, added to its earlier value BEFORE. A new reference. */
+/* The value of an option with the argument TEXT, added to its earlier value BEFORE. A new
+ * reference. */
 static json_t *value_of(const struct field *f, json_t *before, const char *text)
 {
 	json_t *list;

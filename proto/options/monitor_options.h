@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * Command-line options for a check's request and expectations: one for each field of
- * `request` and `expect` in the monitor's table, and `timeout`. Names, values and help come from the
- * table, so that a new field is a new option:
+ * Command-line options for a check's request and expectations: one for each field of `request` and
+ * `expect` in the monitor's table, and `timeout`. Names, values and help come from the table, so
+ * that a new field is a new option:
  *
  *   expect.body_contains           --body-contains TEXT
  *   expect.response_time.warning   --response-time-warning TIME
  *   expect.status                  --status 2xx,301       (commas make a list)
- *   request.headers                --header 'NAME: VALUE' (one by one; '{secret: NAME}' for a value)
+ *   request.headers                --header 'NAME: VALUE' (one by one; a value may be
+ *                                                          '{secret: NAME}')
  *   expect.hops                    --hop 'status: 301'    (one by one, each in YAML)
  *   request.verify                 --no-verify            (a switch away from the default)
  */

@@ -52,7 +52,8 @@ static void hide(struct monitor_options **options, char *word, char *next)
 		memset(value, '*', strlen(value));
 }
 
-/* Hides the values of curl's short options for login, header, cookie and body (proto/options/aliases.h). */
+/* Hides the values of curl's short options for login, header, cookie and body
+ * (proto/options/aliases.h). */
 static void hide_curl_option(char *word, char *next)
 {
 	char *value = word[2] != '\0' ? word + 2 : next;

@@ -20,7 +20,8 @@ static void keep(struct egress *egress, const struct sockaddr *address)
 		memcpy(&egress->found[egress->n++], address, size_bytes);
 }
 
-/* Once a tunnel is asked for, the only sockets are those to the proxy, which the operator has chosen. */
+/* Once a tunnel is asked for, the only sockets are those to the proxy, which the operator has
+ * chosen. */
 bool egress_permits(struct egress *egress, const struct sockaddr *address)
 {
 	if (egress->n > 0 && !egress->searching)
@@ -44,7 +45,8 @@ static curl_socket_t open_socket(void *egress, curlsocktype purpose UNUSED, stru
 
 /* ---- the tunnel */
 
-/* The entry of CURLOPT_CONNECT_TO that leads every host to ADDRESS: "::192.0.2.1:443", or "::[2001:db8::1]:443". */
+/* The entry of CURLOPT_CONNECT_TO that leads every host to ADDRESS: "::192.0.2.1:443", or
+ * "::[2001:db8::1]:443". */
 static struct curl_slist *make_tunnel(const struct sockaddr_storage *address)
 {
 	char host[INET6_ADDRSTRLEN], text[INET6_ADDRSTRLEN + 16];
@@ -62,7 +64,8 @@ static struct curl_slist *make_tunnel(const struct sockaddr_storage *address)
 	return tunnel;
 }
 
-/* The time that is left is divided among the addresses that are left, because a proxy may wait for a silent one for minutes. */
+/* The time that is left is divided among the addresses that are left, because a proxy may wait for
+ * a silent one for minutes. */
 static void set_times(const struct egress *egress, CURL *easy, int64_t left_ms)
 {
 	curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)left_ms);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * Restricts a transfer to a server that someone other than the operator has chosen. Only permitted addresses are contacted:
+ * Restricts a transfer to a server that someone other than the operator has chosen. Only permitted
+ * addresses are contacted:
  *
  * - Without a proxy, libcurl asks for permission right before it connects to an address.
- * - With a proxy, libcurl first resolves the server's name, without connecting. Then the proxy is asked for a
- *   tunnel to exactly one of the addresses that are permitted, and to the next one if it cannot reach that. The proxy never
- *   learns the name, so it cannot find another address for it. TLS and the header `Host` still use the name.
+ * - With a proxy, libcurl first resolves the server's name, without connecting. Then the proxy is
+ *   asked for a tunnel to exactly one of the addresses that are permitted, and to the next one if
+ *   it cannot reach that. The proxy never learns the name, so it cannot find another address for
+ *   it. TLS and the header `Host` still use the name.
  */
 #ifndef QUORATE_PROTO_EGRESS_H
 #define QUORATE_PROTO_EGRESS_H

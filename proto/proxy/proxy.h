@@ -15,8 +15,8 @@ void proxy_clear(struct proxy *proxy);
 /* A field validator that accepts http://HOST:PORT, http://USER@HOST:PORT, or none. A password is
  * rejected, because other users can read the file. */
 int proxy_check(const void *value, const char **why);
-/* Lets EASY use the proxy ADDRESS, or connect directly if that is "none", whatever the environment says. PASSWORD may be
- * NULL. */
+/* Lets EASY use the proxy ADDRESS, or connect directly if that is "none", whatever the environment
+ * says. PASSWORD may be NULL. */
 void proxy_set(CURL *easy, const char *address, const char *password);
 
 #endif

@@ -9,7 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A text of this length is compressed; for a shorter one, zlib takes too long to start. JSON text never begins with the mark. */
+/* A text of this length is compressed; for a shorter one, zlib takes too long to start. JSON text
+ * never begins with the mark. */
 #define COMPRESS_FROM_BYTES 200
 #define COMPRESS_MAX_BYTES  UINT16_MAX
 #define COMPRESSED_MARK     '\1'
@@ -20,7 +21,8 @@ struct compressed {
 	char data[];
 };
 
-/* Resembles the evidence of an alert, which is most of the memory of a large outage. It is never stored, so it may change. */
+/* Resembles the evidence of an alert, which is most of the memory of a large outage. It is never
+ * stored, so it may change. */
 static const char dictionary[] =
 	"{\"seats\":3,\"down\":2,\"up\":2,\"counted\":{\"down\":3,\"up\":0,\"warning\":0,\"split\":0,\"absent\":0},"
 	"\"rounds\":2,\"policy_revision\":1}{\"address\":null,\"status\":null,\"value\":null,\"body_excerpt\":null,"
@@ -42,7 +44,8 @@ static size_t size_of(const char *stored)
 				     : strlen(stored) + 1;
 }
 
-/* Takes ownership of TEXT. Returns its compressed form, or TEXT itself if compression does not pay. */
+/* Takes ownership of TEXT. Returns its compressed form, or TEXT itself if compression does not
+ * pay. */
 static char *compress_text(char *text)
 {
 	size_t text_bytes = strlen(text);

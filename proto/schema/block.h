@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A JSON value that is kept as text in one allocation, compressed unless it is short. It suits parts of a document that are passed
- * on much more often than they are read: it takes a fraction of the memory of a tree, and wire_write() does not parse it.
+ * A JSON value that is kept as text in one allocation, compressed unless it is short. It suits
+ * parts of a document that are passed on much more often than they are read: it takes a fraction of
+ * the memory of a tree, and wire_write() does not parse it.
  */
 #ifndef QUORATE_SCHEMA_BLOCK_H
 #define QUORATE_SCHEMA_BLOCK_H

@@ -61,7 +61,8 @@ static inline int text_writer_chunk(const char *text, size_t size_bytes, void *w
 	return 0;
 }
 
-/* Any value, for the rare ones such as texts with escapes. Only what may have a decimal needs a copy. */
+/* Any value, for the rare ones such as texts with escapes. Only what may have a decimal needs a
+ * copy. */
 static inline void text_writer_json(struct text_writer *writer, const json_t *value)
 {
 	const size_t flags = JSON_COMPACT | JSON_ENCODE_ANY;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads and writes objects as JSON text by their tables (proto/schema/schema.h), without a tree of JSON values in
- * between. A coordinator does this with every result, and the tree would take most of its time.
+ * Reads and writes objects as JSON text by their tables (proto/schema/schema.h), without a tree of
+ * JSON values in between. A coordinator does this with every result, and the tree would take most
+ * of its time.
  *
  * The meaning is that of schema.h. Tables with variants or forms cannot be used here.
  */
@@ -13,8 +14,8 @@
 
 #include <jansson.h>
 
-/* Adds the text that dump_json(JSON_COMPACT) would make of schema_encode(SCHEMA_WIRE). Returns 0, or -1 when OUT
- * would exceed its limit; then it may have a part of the text. */
+/* Adds the text that dump_json(JSON_COMPACT) would make of schema_encode(SCHEMA_WIRE). Returns 0,
+ * or -1 when OUT would exceed its limit; then it may have a part of the text. */
 MUST_CHECK int wire_write(struct buf *out, const struct schema *schema, const void *object);
 
 /* Owns all memory that an object from wire_read() points to. A report has a thousand short
@@ -44,8 +45,11 @@ MUST_CHECK int wire_read_over(const struct schema *schema, const char *text, siz
 /* Encodes VALUE, which must have no cycles, like dump_json(JSON_COMPACT | JSON_ENCODE_ANY). The
  * caller frees the result. */
 char *wire_tree(const json_t *value);
-/* In place of a member with this name, wire_tree() writes its string, which is the JSON text of one or more members. The name is
- * not UTF-8, so no input has it, and it needs json_object_set_new_nocheck(). */
+/*
+ * In place of a member with this name, wire_tree() writes its string, which is the JSON text of one
+ * or more members. The name is not UTF-8, so no input has it, and it needs
+ * json_object_set_new_nocheck().
+ */
 #define WIRE_VERBATIM "\xff"
 
 /* Whether C is ASCII and needs no escape in a JSON string. */

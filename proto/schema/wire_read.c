@@ -204,7 +204,8 @@ static int read_items(struct reader *r, const struct field *f, const void *blank
 		if (out->n == field_max(f))
 			return -1;
 		if (out->n == room) {
-			/* Grows in few steps: a large block is slow to allocate when the heap is fragmented. */
+			/* Grows in few steps: a large block is slow to allocate when the heap is
+			 * fragmented. */
 			room = room == 0 ? FIRST_ITEMS : GROWTH * room;
 			room = room < field_max(f) ? room : field_max(f);
 			out->item = mem_resize(out->item, room, size_bytes);
@@ -275,8 +276,8 @@ static int read_value(struct reader *r, const struct field *f, void *out)
 	}
 }
 
-/* Members mostly come in the order of the table, so the search continues after the last one. Returns the index in the
- * table; -1: there is no such member. */
+/* Members mostly come in the order of the table, so the search continues after the last one.
+ * Returns the index in the table; -1: there is no such member. */
 static int read_member_name(struct reader *r, const struct schema *schema, int last)
 {
 	int n = consume_char(r, '"') ? (int)schema->n_fields : 0;

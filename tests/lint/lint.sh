@@ -98,6 +98,7 @@ step "include layers, and their test" sh -c 'sh tests/lint/layers_test.sh && awk
 step "headers compile alone" headers "$@"
 step "tags of headers are unique" unique_tags "$@"
 step "clang-format" format "$@"
+step "width of comments, and its test" sh -c 'sh tests/lint/comments_test.sh && python3 -B tests/lint/comments.py "$@"' sh "$@"
 step "names of libraries" symbols
 step "calls between folders" calls
 step "make without apt; uninstall" env BUILD="$BUILD" sh tests/lint/make_test.sh

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * What each customer uses of the server, which votes and all other customers need, too: time of the event loop, connections,
- * streams, and memory for bodies. An organization that has used up the quota busy_ms waits for the next minute. Of the rest it
- * gets a share, which needs no configuration.
+ * What each customer uses of the server, which votes and all other customers need, too: time of the
+ * event loop, connections, streams, and memory for bodies. An organization that has used up the
+ * quota busy_ms waits for the next minute. Of the rest it gets a share, which needs no
+ * configuration.
  */
 #include "coordinator/api/http/server.h"
 
@@ -21,7 +22,8 @@
 #include <utlist.h>
 
 #define SHARES 4 /* a customer gets a quarter */
-/* Of bodies that are being processed, for all customers together. Parsed, they take up to 30 times as much. */
+/* Of bodies that are being processed, for all customers together. Parsed, they take up to 30 times
+ * as much. */
 #define BODIES_MAX_BYTES (SHARES * (size_t)API_BODY_MAX_BYTES)
 #define SMALL_BODY_BYTES 65536 /* limited by the number of requests alone */
 
@@ -76,7 +78,8 @@ static bool check_time(struct exchange *rq)
 	return false;
 }
 
-/* A request counts while a handler has it, even if the client has gone, and then until the client has read the response. */
+/* A request counts while a handler has it, even if the client has gone, and then until the client
+ * has read the response. */
 static bool check_requests(struct exchange *rq)
 {
 	size_t n = 0, share = rq->api->setup.connections_max / SHARES;

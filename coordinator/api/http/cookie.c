@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* See cookie.h. The text of a signed cookie is KEY-ID.END.NUMBER.SIGNATURE, where END is in seconds since 1970. The random NUMBER keeps
- * sessions apart that begin in the same second; older ones have none. */
+/*
+ * See cookie.h. The text of a signed cookie is KEY-ID.END.NUMBER.SIGNATURE, where END is in seconds
+ * since 1970. The random NUMBER keeps sessions apart that begin in the same second; older ones have
+ * none.
+ */
 #include "coordinator/api/http/cookie.h"
 
 #include "coordinator/registry/object.h"
@@ -32,7 +35,8 @@ static void sign(const struct api_key *key, const char *head, char out[SIGNATURE
 	unsigned size = 0;
 	char text[COOKIE_TEXT_SIZE + 16];
 
-	/* The first word keeps these signatures apart from any others that the hash may sign one day. */
+	/* The first word keeps these signatures apart from any others that the hash may sign one
+	 * day. */
 	snprintf(text, sizeof(text), "session %s", head);
 	ensure(HMAC(EVP_sha256(), key->hash, (int)strlen(key->hash), (const unsigned char *)text,
 		strlen(text), digest, &size));

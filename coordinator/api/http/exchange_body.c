@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The body of a request: JSON, a form, or just text. A large one is parsed in a thread, because that would hold the loop: 2 MB take 80 ms. */
+/* The body of a request: JSON, a form, or just text. A large one is parsed in a thread, because
+ * that would hold the loop: 2 MB take 80 ms. */
 #include "coordinator/api/http/server.h"
 
 #include "proto/base/thread_task.h"
@@ -12,7 +13,8 @@
 #include <strings.h>
 
 #define APART_BYTES 65536 /* 3 ms */
-/* "{}," takes 75 times its size in memory. This allows 20 objects and lists for each monitor of the largest apply. */
+/* "{}," takes 75 times its size in memory. This allows 20 objects and lists for each monitor of the
+ * largest apply. */
 #define CONTAINERS_MAX 400000
 
 struct parsing {

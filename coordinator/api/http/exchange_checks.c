@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Takes one request from evhttp to its handler. What holds for every request (route, key, body, ceilings) is checked here, in this
- * order. Each check returns false after it has sent the error response.
+ * Takes one request from evhttp to its handler. What holds for every request (route, key, body,
+ * ceilings) is checked here, in this order. Each check returns false after it has sent the error
+ * response.
  */
 #include "coordinator/api/http/cookie.h"
 #include "coordinator/api/http/server.h"
@@ -146,7 +147,8 @@ static bool only_reads(const struct exchange *rq)
 	return strcmp(rq->r.method, "GET") == 0 || strcmp(rq->r.method, "HEAD") == 0;
 }
 
-/* Whether the value of an Origin header has the scheme, host and port of URL. "null" has no scheme. */
+/* Whether the value of an Origin header has the scheme, host and port of URL. "null" has no
+ * scheme. */
 static bool is_origin_of(const char *origin, const char *url)
 {
 	if (!url_is_http(origin) || !url_is_http(url) || url_is_https(origin) != url_is_https(url))
@@ -158,7 +160,8 @@ static bool is_origin_of(const char *origin, const char *url)
 	       url_port(&from, -1) == url_port(&own, -1);
 }
 
-/* Browsers send Sec-Fetch-Site only to HTTPS sites and to localhost. Elsewhere, Origin names the page. */
+/* Browsers send Sec-Fetch-Site only to HTTPS sites and to localhost. Elsewhere, Origin names the
+ * page. */
 bool exchange_from_own_page(struct exchange *rq)
 {
 	const char *site = api_header(&rq->r, "Sec-Fetch-Site"),
@@ -190,7 +193,8 @@ static bool is_on_wall(const struct route *route)
 	return false;
 }
 
-/* Records the use of a stored session. Anybody may stand in front of a wall screen, so its session reads only what it shows. */
+/* Records the use of a stored session. Anybody may stand in front of a wall screen, so its session
+ * reads only what it shows. */
 static bool use_stored_session(struct exchange *rq, const char *cookies)
 {
 	struct coordinator *c = rq->api->coordinator;

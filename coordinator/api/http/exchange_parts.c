@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* An answer that is too long to be in memory at once: it is sent in parts, as fast as the client reads them. */
+/* An answer that is too long to be in memory at once: it is sent in parts, as fast as the client
+ * reads them. */
 #include "coordinator/api/http/parts.h"
 #include "coordinator/api/http/server.h"
 

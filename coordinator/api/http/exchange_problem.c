@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Refusals: problem documents (RFC 9457), in English or Japanese. Outside of the API, a browser gets a page instead. */
+/* Refusals: problem documents (RFC 9457), in English or Japanese. Outside of the API, a browser
+ * gets a page instead. */
 #include "coordinator/api/http/server.h"
 
 #include "coordinator/coordinator.h"

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Single sign-on: a proxy knows who somebody is, and says so in a header. It is believed on one unix socket only, which nobody
- * else can open; everywhere else the header is thrown away. The person's rights are those of the key that was made for this name.
- * Logging in and out is the proxy's task.
+ * Single sign-on: a proxy knows who somebody is, and says so in a header. It is believed on one
+ * unix socket only, which nobody else can open; everywhere else the header is thrown away. The
+ * person's rights are those of the key that was made for this name. Logging in and out is the
+ * proxy's task.
  */
 #include "coordinator/api/http/server.h"
 
@@ -24,8 +25,8 @@ bool sign_on_vouches(const struct api *api, int fd)
 	union {
 		struct sockaddr any;
 		struct sockaddr_un local;
-		char room[sizeof(struct sockaddr_un) +
-			  1]; /* the kernel may leave out the last NUL */
+		/* The kernel may leave out the last NUL. */
+		char room[sizeof(struct sockaddr_un) + 1];
 	} own;
 	socklen_t size = sizeof(own.local);
 
@@ -34,7 +35,8 @@ bool sign_on_vouches(const struct api *api, int fd)
 	       strcmp(own.local.sun_path, path) == 0;
 }
 
-/* The proxy adds the address of the browser at the end; what stands before it may be anybody's word. */
+/* The proxy adds the address of the browser at the end; what stands before it may be anybody's
+ * word. */
 static void take_origin(struct exchange *rq, const struct evkeyvalq *headers)
 {
 	unsigned char address[sizeof(struct in6_addr)];

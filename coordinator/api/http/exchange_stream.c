@@ -86,8 +86,8 @@ size_t api_stream_backlog(const struct api_stream *s)
 	return s->conn ? evbuffer_get_length(bufferevent_get_output(s->conn->bev)) : 0;
 }
 
-/* Whether the client reads fast enough. While all clients together are too slow, only those are that have more than
- * their share of the memory. */
+/* Whether the client reads fast enough. While all clients together are too slow, only those are
+ * that have more than their share of the memory. */
 static bool stream_is_read(const struct api_stream *s)
 {
 	const struct api_setup *setup = &s->api->setup;

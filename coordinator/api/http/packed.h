@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A long response that a handler writes incrementally. It is compressed on the fly if the client accepts gzip. */
+/* A long response that a handler writes incrementally. It is compressed on the fly if the client
+ * accepts gzip. */
 #ifndef QUORATE_API_PACKED_H
 #define QUORATE_API_PACKED_H
 

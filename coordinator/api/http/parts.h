@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A response with status 200 that is sent in parts, because its body is too large to keep in memory. Before
- * each part, the handler must check api_reply_reader(), and wait for a slow client or abort.
+ * A response with status 200 that is sent in parts, because its body is too large to keep in
+ * memory. Before each part, the handler must check api_reply_reader(), and wait for a slow client
+ * or abort.
  */
 #ifndef QUORATE_API_PARTS_H
 #define QUORATE_API_PARTS_H

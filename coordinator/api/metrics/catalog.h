@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* All metrics. The HELP and TYPE lines of a scrape and docs/reference/metrics.md are generated from these tables. */
+/* All metrics. The HELP and TYPE lines of a scrape and docs/reference/metrics.md are generated from
+ * these tables. */
 #ifndef QUORATE_API_METRICS_CATALOG_H
 #define QUORATE_API_METRICS_CATALOG_H
 

@@ -51,7 +51,8 @@ static void add_label(struct scrape *s, const char *start, const char *value)
 	add_bytes(s, "\"", 1);
 }
 
-/* Adds ,label_NAME="VALUE", unless another label has that name already: Prometheus accepts fewer characters. */
+/* Adds ,label_NAME="VALUE", unless another label has that name already: Prometheus accepts fewer
+ * characters. */
 static void add_own_label(struct scrape *s, const struct pair *pair)
 {
 	char *start = mem_printf(",label_%s=\"", pair->name);
@@ -64,7 +65,8 @@ static void add_own_label(struct scrape *s, const struct pair *pair)
 	free(start);
 }
 
-/* Begins a set with what all samples of M have: its name, its organization if that is a customer's, and its CHOSEN labels. */
+/* Begins a set with what all samples of M have: its name, its organization if that is a customer's,
+ * and its CHOSEN labels. */
 static void begin_identity(struct scrape *s, const struct monitor *m, const struct strings *chosen)
 {
 	begin_labels(s, 0);
@@ -249,7 +251,8 @@ static void result_samples(void *arg, const char *probe, const char *region, con
 		add_value(s, FAMILY_SUCCESS, "", r->verdict != VERDICT_DOWN);
 	if (r->reason >= 0 && r->reason < REASON_COUNT)
 		add(s, FAMILY_REASON, (uint32_t)r->reason, 0);
-	/* Most of a ping check's duration is the pauses between its packets, so the round trip is used. */
+	/* Most of a ping check's duration is the pauses between its packets, so the round trip is
+	 * used. */
 	sample(s, FAMILY_DURATION, "",
 		r->ping.avg_us != UNSET ? r->ping.avg_us : r->phases.total_us, 1e6);
 	sample(s, FAMILY_DNS, "", r->phases.resolve_us, 1e6);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A response to GET /metrics in progress. All samples of a metric must be contiguous, but monitors are visited
- * one by one. So the samples are first collected as numbers, and then formatted family by family, as fast as
- * the client reads.
+ * A response to GET /metrics in progress. All samples of a metric must be contiguous, but monitors
+ * are visited one by one. So the samples are first collected as numbers, and then formatted family
+ * by family, as fast as the client reads.
  */
 #ifndef QUORATE_API_METRICS_SCRAPE_H
 #define QUORATE_API_METRICS_SCRAPE_H
@@ -30,7 +30,8 @@ struct scrape {
 	struct id last;    /* the monitor that was done last */
 	bool overflow;
 	int64_t series; /* so far, about monitors */
-	int64_t reduced; /* monitors that have no metrics of their checks, since there were too many series */
+	/* monitors that have no metrics of their checks, since there were too many series */
+	int64_t reduced;
 	struct buf labels;                /* sets of labels, one after the other */
 	size_t newest;                    /* the place of the last set, which new samples get */
 	struct buf samples[FAMILY_COUNT]; /* of struct sample */
@@ -46,11 +47,13 @@ struct scrape {
 void metrics_put(struct scrape *s, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Adds the HELP and TYPE lines. */
 void metrics_put_head(struct scrape *s, const struct metric *metric);
-/* Formats VALUE like text_double(), but faster for whole numbers of millionths. The result points into TEXT. */
+/* Formats VALUE like text_double(), but faster for whole numbers of millionths. The result points
+ * into TEXT. */
 const char *metrics_number(char text[32], double value);
 /* Collects the samples of monitor M. */
 void metrics_add_monitor(struct scrape *s, const struct monitor *m);
-/* Adds the lines of the next samples to the output, until it has ENOUGH_BYTES. Returns false when there are no more. */
+/* Adds the lines of the next samples to the output, until it has ENOUGH_BYTES. Returns false when
+ * there are no more. */
 bool metrics_write_samples(struct scrape *s, size_t enough_bytes);
 
 #endif

@@ -27,8 +27,8 @@ void metrics_put_head(struct scrape *s, const struct metric *metric)
 
 const char *metrics_number(char text[32], double value)
 {
-	bool usual =
-		value >= 1e-4 && value < 1e9; /* it needs no exponent, and has at most 15 digits */
+	/* It needs no exponent, and has at most 15 digits. */
+	bool usual = value >= 1e-4 && value < 1e9;
 	int64_t millionths = usual ? (int64_t)llrint(value * 1e6) : 0;
 	char *at = text + 31;
 	int decimals = 6;
@@ -51,7 +51,8 @@ const char *metrics_number(char text[32], double value)
 	return at;
 }
 
-/* A large scrape has millions of lines, and printf() would take most of its time. So they are joined from pieces. */
+/* A large scrape has millions of lines, and printf() would take most of its time. So they are
+ * joined from pieces. */
 static inline void put(struct text_writer *writer, const char *text)
 {
 	text_writer_put(writer, text, strlen(text));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The objects that only responses have, with one file for each subject. Tests compare every response
- * with these tables, and fail for a member that is missing there.
+ * The objects that only responses have, with one file for each subject. Tests compare every
+ * response with these tables, and fail for a member that is missing there.
  */
 #ifndef QUORATE_API_OPENAPI_OBJECTS_H
 #define QUORATE_API_OPENAPI_OBJECTS_H

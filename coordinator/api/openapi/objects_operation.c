@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The response objects for daily operation: actions, deliveries, jobs, the health of the coordinator, the overview and trials. */
+/* The response objects for daily operation: actions, deliveries, jobs, the health of the
+ * coordinator, the overview and trials. */
 #include "coordinator/api/openapi/objects.h"
 
 // clang-format off

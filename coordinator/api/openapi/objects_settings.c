@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The response objects for applying and exporting settings, for the audit log, and for routes and channels. */
+/* The response objects for applying and exporting settings, for the audit log, and for routes and
+ * channels. */
 #include "coordinator/api/openapi/objects.h"
 
 // clang-format off
@@ -69,7 +70,8 @@ OBJECT(applied_object) = {
 	{"warnings?", "[mistake]", NULL},
 	END};
 OBJECT(applied) = {{"items", "[applied_one]", "The monitors."}, {"objects", "[applied_object]", "All other objects."}, END};
-/* quorate.schema.json describes the items, which differ from the API's objects in what they may leave out. */
+/* quorate.schema.json describes the items, which differ from the API's objects in what they may
+ * leave out. */
 #define FILE_LISTS \
 	{"organizations?", "[any object]", NULL}, {"regions?", "[any object]", NULL}, {"channels?", "[any object]", NULL}, \
 	{"groups?", "[any object]", NULL}, {"routes?", "[any object]", NULL}, {"rotas?", "[any object]", NULL}, \

@@ -41,7 +41,8 @@ struct object {
 /* SCHEMAS: those that are made already. Each returns a new reference. */
 json_t *openapi_type(const json_t *schemas, const char *type);
 json_t *openapi_object(const json_t *schemas, const struct object *object);
-/* Adds MEMBERS, which only the server writes, to the schema NAME that a table of fields has made. */
+/* Adds MEMBERS, which only the server writes, to the schema NAME that a table of fields has
+ * made. */
 void openapi_extend(json_t *schemas, const char *name, const struct openapi_member *members);
 
 /* ---- openapi/objects.c */

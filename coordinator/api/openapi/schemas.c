@@ -201,8 +201,8 @@ static json_t *pause_described(void)
 }
 
 /*
- * The keys of TABLE that channels of organizations may have (see notify_check_channels()). The key with the name of the type and the
- * credentials have to be secrets, which "x-secret-only" says.
+ * The keys of TABLE that channels of organizations may have (see notify_check_channels()). The key
+ * with the name of the type and the credentials have to be secrets, which "x-secret-only" says.
  */
 static json_t *channel_keys(const struct schema *table)
 {
@@ -223,7 +223,8 @@ static json_t *channel_keys(const struct schema *table)
 	return out;
 }
 
-/* The keys of all channels, and under "x-forms" those of each type. A channel has the type whose name is one of its keys. */
+/* The keys of all channels, and under "x-forms" those of each type. A channel has the type whose
+ * name is one of its keys. */
 static json_t *channel_settings(void)
 {
 	struct schema common = channel_conf_schema;
@@ -250,8 +251,8 @@ static void add_words(json_t *list, const char *words)
 }
 
 /*
- * What requests may leave out and answers always have is told apart, so that a generated client need
- * not ask whether a monitor that it got has an id.
+ * What requests may leave out and answers always have is told apart, so that a generated client
+ * need not ask whether a monitor that it got has an id.
  */
 static json_t *answer_schema(size_t i)
 {
@@ -282,7 +283,8 @@ static void permit_null(json_t *schema)
 			json_object_get(schema, "oneOf"), json_pack("{s:s}", "type", "null"));
 }
 
-/* Lets the options of the object SCHEMA, and those of the objects in it, be null. Lists are not merged with defaults. */
+/* Lets the options of the object SCHEMA, and those of the objects in it, be null. Lists are not
+ * merged with defaults. */
 static void permit_null_options(json_t *schema)
 {
 	static const char *const never[] = {"name", "organization", "type", "target"};
@@ -305,7 +307,8 @@ static void permit_null_options(json_t *schema)
 	}
 }
 
-/* A response has null for a default of the organization that the monitor turns off (monitor_restate()). */
+/* A response has null for a default of the organization that the monitor turns off
+ * (monitor_restate()). */
 static void describe_monitor_answer(json_t *schemas)
 {
 	json_t *out = json_deep_copy(json_object_get(schemas, "monitor"));

@@ -80,7 +80,8 @@ static void add_japanese(json_t *out, const json_t *vote)
 	json_decref(finding);
 }
 
-/* The row of the monitor has room for who says what, and why; everything else is on its own page. */
+/* The row of the monitor has room for who says what, and why; everything else is on its own
+ * page. */
 static json_t *vote_json(const json_t *vote)
 {
 	static const char *const members[] = {

@@ -23,7 +23,8 @@ void attention_consider(struct attention *a, const struct id *monitor, enum moni
 	int64_t since_wall_ms);
 /* Like attention_consider(), for the monitor of an open ALERT, whose state may be up. */
 void attention_add_alert(struct attention *a, const json_t *alert);
-/* Returns the votes on the next monitor that are visible in SCOPE, as a new reference. NULL: there are no more. */
+/* Returns the votes on the next monitor that are visible in SCOPE, as a new reference. NULL: there
+ * are no more. */
 json_t *attention_next(struct attention *a, struct verdicts *verdicts, const char *scope);
 
 #endif

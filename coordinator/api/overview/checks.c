@@ -60,7 +60,8 @@ static json_t *letters_json(const struct history_filter *f, const json_t *steps)
 		ensure(number >= 0 && number < CHECKS);
 		count_step(&rounds[number], step);
 		rounds[number].has_results = true;
-		/* The next check of this region may be under way. Until then, it has not changed. */
+		/* The next check of this region may be under way. Until then, it has not
+		 * changed. */
 		if (number + 1 < CHECKS &&
 			!is_followed_by(step, json_array_get(steps, i + 1), f->step_s))
 			count_step(&rounds[number + 1], step);

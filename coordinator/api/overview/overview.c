@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * GET /api/v1/overview: all monitors with what a list of them shows, the open alerts, and the votes about what is worst; or with
- * ?since= only the monitors that have changed. So a page that follows ten thousand monitors asks for little.
+ * GET /api/v1/overview: all monitors with what a list of them shows, the open alerts, and the votes
+ * about what is worst; or with ?since= only the monitors that have changed. So a page that follows
+ * ten thousand monitors asks for little.
  */
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/http/packed.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A row is written as text at once. An object of jansson for each of ten thousand monitors would take most of the time of an overview. */
+/* A row is written as text at once. An object of jansson for each of ten thousand monitors would
+ * take most of the time of an overview. */
 #include "coordinator/api/overview/row.h"
 
 #include "proto/base/clock.h"

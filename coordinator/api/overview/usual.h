@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The response times with which the status of regions compares the newest ones: the median of the
- * same hour on the day before, or else that of a region's earliest results since then. They are read
- * from the store on demand, and cached for a few minutes.
+ * same hour on the day before, or else that of a region's earliest results since then. They are
+ * read from the store on demand, and cached for a few minutes.
  */
 #ifndef QUORATE_API_OVERVIEW_USUAL_H
 #define QUORATE_API_OVERVIEW_USUAL_H

@@ -153,7 +153,8 @@ void reading_end(struct reading *r, bool complete, char revision[REVISION_TEXT_S
 	v->running--;
 	if (complete && alone)
 		drop_unread(v, r->number);
-	/* Another reading may have seen changes of rows that this one had passed. Then the reader gets some rows again. */
+	/* Another reading may have seen changes of rows that this one had passed. Then the reader
+	 * gets some rows again. */
 	snprintf(revision, REVISION_TEXT_SIZE, "%" PRIx64 "-%" PRIx64, v->began_wall_ms,
 		alone ? v->revision : r->from);
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The links in messages that acknowledge an alert. Opening one changes nothing, because programs that look for harmful mails open
- * links, too: a person has to press the button, which sends a form. The address is the permission, so it is sent to no other site.
+ * The links in messages that acknowledge an alert. Opening one changes nothing, because programs
+ * that look for harmful mails open links, too: a person has to press the button, which sends a
+ * form. The address is the permission, so it is sent to no other site.
  */
 #include "coordinator/api/pages/ack_page.h"
 
@@ -82,7 +83,8 @@ static void reply_html(struct api_request *r, struct ack_page *page)
 	free(html);
 }
 
-/* See `other_case` of the page. A monitor that has moved to another organization is no business of the link. */
+/* See `other_case` of the page. A monitor that has moved to another organization is no business of
+ * the link. */
 static const char *find_other_case(const struct api_request *r, const json_t *alert)
 {
 	static const enum alert_kind kinds[] = {
@@ -109,7 +111,8 @@ static void reply_page(struct api_request *r, const json_t *alert)
 			      .secret = r->params[0]});
 }
 
-/* Answers with the alerts of a digest, whose cases are CASES. Those that are not in memory any more are over. */
+/* Answers with the alerts of a digest, whose cases are CASES. Those that are not in memory any more
+ * are over. */
 static void reply_digest(struct api_request *r, const json_t *cases, bool not_stored)
 {
 	struct ack_page page = {.secret = r->params[0], .not_stored = not_stored};

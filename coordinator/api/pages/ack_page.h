@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The page behind the link that acknowledges an alert, as HTML without scripts. It is made for a phone at night. */
+/* The page behind the link that acknowledges an alert, as HTML without scripts. It is made for a
+ * phone at night. */
 #ifndef QUORATE_PAGES_ACK_PAGE_H
 #define QUORATE_PAGES_ACK_PAGE_H
 
@@ -14,16 +15,19 @@
 struct ack_page {
 	enum notification_language language;
 	const json_t *alert; /* NULL: the link is unknown or has expired; or there is a list */
-	/* The alerts of a digest that are not over; each has a button of its own. NULL: the link is about one alert. */
+	/* The alerts of a digest that are not over; each has a button of its own. NULL: the link is
+	 * about one alert. */
 	const json_t *list;
 	size_t over; /* how many alerts of the digest are over */
-	const char *
-		other_case; /* of a closed alert: the one that reports a failure of its monitor now, or NULL */
+	/* Of a closed alert: the one that reports a failure of its monitor now, or NULL. */
+	const char *other_case;
 	const char *secret;        /* of the link; NULL: no screenshot is shown */
 	struct registry *registry; /* has the time zones of organizations; may be NULL */
 	const char *by;            /* in whose name the link acknowledges */
-	bool not_stored; /* the acknowledgement is in effect, and has to be repeated until it is stored */
-	bool causes; /* the link may acknowledge the causes of its alerts; with not_stored: it has done so */
+	/* The acknowledgement is in effect, and has to be repeated until it is stored. */
+	bool not_stored;
+	/* The link may acknowledge the causes of its alerts; with not_stored: it has done so. */
+	bool causes;
 	bool customer; /* the link was sent to a customer, who sees no names of people */
 };
 /* Renders PAGE as HTML. The caller frees the result. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The turns of a rota as a calendar (RFC 5545), for the calendar programs of the people on call. These cannot log in, so the address
- * is the permission. It shows this one rota.
+ * The turns of a rota as a calendar (RFC 5545), for the calendar programs of the people on call.
+ * These cannot log in, so the address is the permission. It shows this one rota.
  */
 #include "coordinator/api/pages/pages.h"
 
@@ -31,7 +31,8 @@ struct rota_calendar {
 	int64_t now_wall_ms;
 };
 
-/* Adds the content line NAME:VALUE, divided where it would be longer than 75 bytes, but not within a character. */
+/* Adds the content line NAME:VALUE, divided where it would be longer than 75 bytes, but not within
+ * a character. */
 static void put_line(struct buf *out, const char *name, const char *value)
 {
 	char *line = mem_printf("%s:%s", name, value);
@@ -72,7 +73,8 @@ static void put_time(struct buf *out, const char *name, int64_t wall_ms)
 
 /* ---- the calendar */
 
-/* A turn keeps its UID as long as it begins at the same time, so that calendar programs know it again. */
+/* A turn keeps its UID as long as it begins at the same time, so that calendar programs know it
+ * again. */
 static void put_shift(struct buf *out, const struct rota_calendar *c, const struct rota_shift *s)
 {
 	char *uid = mem_printf("%lld-%s-%s@quorate", (long long)(s->from_wall_ms / 1000),
@@ -90,7 +92,8 @@ static void put_shift(struct buf *out, const struct rota_calendar *c, const stru
 	free(uid);
 }
 
-/* The turns of a rota as iCalendar text, from a month ago until half a year from now. The caller frees it. */
+/* The turns of a rota as iCalendar text, from a month ago until half a year from now. The caller
+ * frees it. */
 static char *rota_calendar_text(const struct rota_calendar *c)
 {
 	struct buf out;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Answers with the dashboard's files. All its pages are one document, whose script shows what the address says. The policy
- * forbids everything that the dashboard does not need: other origins, frames, and scripts or styles within the document.
+ * Answers with the dashboard's files. All its pages are one document, whose script shows what the
+ * address says. The policy forbids everything that the dashboard does not need: other origins,
+ * frames, and scripts or styles within the document.
  */
 #include "coordinator/api/pages/pages.h"
 
@@ -57,7 +58,8 @@ bool page_not_found(struct api_request *r)
 {
 	if (!api_is_browser(r) || strncmp(r->path, "/api/", 5) == 0)
 		return false;
-	/* Visitors of a status page are not shown the login. A page's own host has no other paths than these. */
+	/* Visitors of a status page are not shown the login. A page's own host has no other paths
+	 * than these. */
 	if (strncmp(r->path, "/s/", 3) == 0 || strncmp(r->path, "/subscription/", 14) == 0) {
 		api_refuse(r, 404, "not-found", "there is no status page at this URL");
 		return true;

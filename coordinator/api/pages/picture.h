@@ -5,7 +5,8 @@
 
 #include "coordinator/api/api.h"
 
-/* Responds with the screenshot of the alert with this ID, which the caller may see. Replaces the context of R. */
+/* Responds with the screenshot of the alert with this ID, which the caller may see. Replaces the
+ * context of R. */
 void reply_alert_picture(struct api_request *r, const char *id);
 
 #endif

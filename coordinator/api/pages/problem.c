@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The page that a browser gets instead of a problem document. It has no link, since its visitor may have no access to the dashboard. */
+/* The page that a browser gets instead of a problem document. It has no link, since its visitor may
+ * have no access to the dashboard. */
 #include "coordinator/api/pages/pages.h"
 
 #include "coordinator/api/pages/ack_page.h"

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * /api/v1/session: a browser logs in with an API key, or with the secret of a link that another client of the same key has
- * asked for. A link is valid once and for two minutes, and a new one of the same key takes its place.
+ * /api/v1/session: a browser logs in with an API key, or with the secret of a link that another
+ * client of the same key has asked for. A link is valid once and for two minutes, and a new one of
+ * the same key takes its place.
  */
 #include "coordinator/api/pages/pages.h"
 
@@ -125,7 +126,8 @@ static void handle_session_link(struct api_request *r)
 
 /* ---- sessions */
 
-/* LOG_OUT is taken: where the browser goes to log out of single sign-on; NULL: this is another session. */
+/* LOG_OUT is taken: where the browser goes to log out of single sign-on; NULL: this is another
+ * session. */
 static json_t *session_json(const struct api_key *key, int64_t until_wall_ms, json_t *log_out)
 {
 	json_t *organizations = json_null();
@@ -138,7 +140,8 @@ static json_t *session_json(const struct api_key *key, int64_t until_wall_ms, js
 		json_time(until_wall_ms), "log_out", log_out);
 }
 
-/* A session on its way into the store. Its key may be removed meanwhile, so both outcomes are prepared. */
+/* A session on its way into the store. Its key may be removed meanwhile, so both outcomes are
+ * prepared. */
 struct beginning {
 	struct api_request *r;
 	session_begun_fn done;
@@ -279,7 +282,8 @@ static void ended_cb(void *arg, enum store_error error)
 		reply_not_stored(r);
 }
 
-/* The browser forgets its cookie, also when the store fails, and a copy of it is worth nothing any more. */
+/* The browser forgets its cookie, also when the store fails, and a copy of it is worth nothing any
+ * more. */
 static void handle_session_delete(struct api_request *r)
 {
 	const struct cookie_places places = {r->coordinator->registry, r->coordinator->links};

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The two requests of a login with OpenID Connect. /sign-on gives the browser a ticket and redirects it to the provider.
- * /sign-on/back exchanges the code for claims, finds the person's key, and begins a session. The protocol is in coordinator/signon.
+ * The two requests of a login with OpenID Connect. /sign-on gives the browser a ticket and
+ * redirects it to the provider. /sign-on/back exchanges the code for claims, finds the person's
+ * key, and begins a session. The protocol is in coordinator/signon.
  */
 #include "coordinator/api/pages/ack_page.h"
 #include "coordinator/api/pages/pages.h"

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Alertmanager, API v2 (prometheus.io, "Alerts API"). The labels of an alert are its identity, so each set of labels
- * that was sent needs an end of its own. Alertmanager forgets an alert that is not repeated.
+ * Alertmanager, API v2 (prometheus.io, "Alerts API"). The labels of an alert are its identity, so
+ * each set of labels that was sent needs an end of its own. Alertmanager forgets an alert that is
+ * not repeated.
  */
 #include "coordinator/notify/channels/alertmanager.h"
 
@@ -53,7 +54,8 @@ static const struct schema options_schema = {.name = "alertmanager", .fields = o
 
 /* ---- labels */
 
-/* Alertmanager accepts letters, digits and '_' in the name of a label, and no digit at its beginning. */
+/* Alertmanager accepts letters, digits and '_' in the name of a label, and no digit at its
+ * beginning. */
 static void set_label(json_t *labels, const char *name, const char *value)
 {
 	if (!value || !value[0])
@@ -117,7 +119,8 @@ static void add_alert(
 	json_array_append_new(list, alert);
 }
 
-/* An alert that changed under an older version has no list "superseded". Only its first kind and severity are known. */
+/* An alert that changed under an older version has no list "superseded". Only its first kind and
+ * severity are known. */
 static void end_opening(json_t *list, const struct notification *b)
 {
 	const struct alert *alert = &b->event.alert;
@@ -129,8 +132,8 @@ static void end_opening(json_t *list, const struct notification *b)
 		alert->changed_wall_ms != UNSET ? alert->changed_wall_ms : b->event.wall_ms);
 }
 
-/* Ends the labels that the latest change has replaced by PRESENT. The closing ends ALL earlier ones, because a channel need
- * not have got every change. */
+/* Ends the labels that the latest change has replaced by PRESENT. The closing ends ALL earlier
+ * ones, because a channel need not have got every change. */
 static void end_superseded(
 	json_t *list, const json_t *present, const struct notification *b, bool all)
 {
@@ -157,8 +160,8 @@ static void add_document(json_t *list, const struct notification *b)
 {
 	const struct alert *alert = &b->event.alert;
 	bool closing = b->event.type == EVENT_CLOSED;
-	if (alert->closed.wall_ms != UNSET &&
-		!closing) /* a comment on an alert that has ended already */
+	/* A comment on an alert that has ended already. */
+	if (alert->closed.wall_ms != UNSET && !closing)
 		return;
 	json_t *labels = labels_of(alert, alert->kind, alert->severity);
 	if (closing || b->event.type == EVENT_CHANGED) {
@@ -170,7 +173,8 @@ static void add_document(json_t *list, const struct notification *b)
 	add_alert(list, labels, b, alert->closed.wall_ms);
 }
 
-/* A rename supersedes labels without an event for this channel, so the repetitions that follow end them. */
+/* A rename supersedes labels without an event for this channel, so the repetitions that follow end
+ * them. */
 static void end_recently_superseded(json_t *list, const struct notification *b, int64_t wall_ms)
 {
 	const struct alert *alert = &b->event.alert;
@@ -204,7 +208,8 @@ static void add_open(json_t *list, const struct notification *all)
 	}
 }
 
-/* A message about the coordinator, or a test. It is not repeated, so it says itself how long it lasts. */
+/* A message about the coordinator, or a test. It is not repeated, so it says itself how long it
+ * lasts. */
 static void add_own(json_t *list, const struct notification *b)
 {
 	const json_t *data = b->event.data;
@@ -280,7 +285,8 @@ static void alertmanager_close(void *state)
 	free(a);
 }
 
-/* Alertmanager has 400 for an alert that fails its validation, and also for plain HTTP on a port with TLS. */
+/* Alertmanager has 400 for an alert that fails its validation, and also for plain HTTP on a port
+ * with TLS. */
 static void classify_alertmanager(const struct post_response *response, struct delivery_result *out)
 {
 	static const char *const invalid[] = {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The channel type for the Alertmanager of Prometheus, which groups, silences and routes the alerts itself. */
+/* The channel type for the Alertmanager of Prometheus, which groups, silences and routes the alerts
+ * itself. */
 #ifndef QUORATE_NOTIFY_ALERTMANAGER_H
 #define QUORATE_NOTIFY_ALERTMANAGER_H
 
@@ -15,8 +16,8 @@ extern const struct channel_type alertmanager_channel;
 
 /* The Alertmanager alerts for the message of NOTIFICATION: a new array, which may be empty. */
 json_t *alertmanager_list(const struct notification *notification);
-/* MESSAGE as a JSON array of alerts for Alertmanager; the caller frees it. NULL: the message is about
- * no alert. */
+/* MESSAGE as a JSON array of alerts for Alertmanager; the caller frees it. NULL: the message is
+ * about no alert. */
 char *alertmanager_alerts(json_t *message);
 
 #endif

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A credential of a channel, which has two keys: KEY with the value, and KEY_file with the name of a private file. The operator
- * may use either. An organization writes KEY: {secret: NAME}, and registered.c rejects the file.
+ * A credential of a channel, which has two keys: KEY with the value, and KEY_file with the name of
+ * a private file. The operator may use either. An organization writes KEY: {secret: NAME}, and
+ * registered.c rejects the file.
  */
 #ifndef QUORATE_NOTIFY_CHANNEL_SECRET_H
 #define QUORATE_NOTIFY_CHANNEL_SECRET_H
@@ -14,7 +15,8 @@ struct channel_secret {
 	char *file;  /* at most one of the two is set */
 };
 
-/* The two rows for the struct channel_secret at the offset AT. NEED is CHANNEL_SECRET_REQUIRED or _OPTIONAL; WHAT begins a sentence. */
+/* The two rows for the struct channel_secret at the offset AT. NEED is CHANNEL_SECRET_REQUIRED or
+ * _OPTIONAL; WHAT begins a sentence. */
 // clang-format off
 #define CHANNEL_SECRET_FIELDS(key, at, need, max_bytes, what) \
 	{.name = key, .type = FIELD_STRING, .offset = (at) + offsetof(struct channel_secret, value), .flags = FIELD_SECRET | (need), \
@@ -29,8 +31,8 @@ static inline bool channel_secret_is_set(const struct channel_secret *secret)
 }
 
 /*
- * Copies the credential to OUT, which has SIZE bytes; "": it is not set. -1 and WHY: the file is unreadable,
- * or is readable by other users. The caller wipes OUT.
+ * Copies the credential to OUT, which has SIZE bytes; "": it is not set. -1 and WHY: the file is
+ * unreadable, or is readable by other users. The caller wipes OUT.
  */
 MUST_CHECK int channel_secret_read(
 	const struct channel_secret *secret, char *out, size_t size, char why[CHANNEL_WHY_SIZE]);

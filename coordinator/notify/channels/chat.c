@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Chats. Their hooks differ in the markup of texts and in a few members of the message; each is a row of `kinds`. A chat
- * cannot recognize a repeated message, so the text says when one may be.
+ * Chats. Their hooks differ in the markup of texts and in a few members of the message; each is a
+ * row of `kinds`. A chat cannot recognize a repeated message, so the text says when one may be.
  */
 #include "coordinator/notify/channels/chat.h"
 
@@ -22,11 +22,14 @@ struct chat_kind {
 	const struct chat_markup *markup;
 	/* The message with TEXT, which is UTF-8; a new reference. */
 	json_t *(*message)(const char *text);
-	/* Without wait=true in the URL, the chat reports success before it has saved the message. */
+	/* Without wait=true in the URL, the chat reports success before it has saved the
+	 * message. */
 	bool needs_wait;
-	/* Adds a layout to the message, unless a template has written its text. NULL: the chat shows the text. */
+	/* Adds a layout to the message, unless a template has written its text. NULL: the chat
+	 * shows the text. */
 	void (*add_layout)(json_t *message, const struct notification *notification);
-	/* Lets the mentions in the channel's template notify. NULL: they do so anyway, or the chat has none. */
+	/* Lets the mentions in the channel's template notify. NULL: they do so anyway, or the chat
+	 * has none. */
 	void (*allow_mentions)(json_t *message, const char *template);
 };
 
@@ -166,7 +169,8 @@ static void *teams_open(
 
 /* ---- an attempt */
 
-/* The parts of responses that concern one message. Teams, Chatwork and LINE WORKS have none that could not be about the account. */
+/* The parts of responses that concern one message. Teams, Chatwork and LINE WORKS have none that
+ * could not be about the account. */
 // clang-format off
 static const char *const message_errors[] = {
 	"invalid_payload", "invalid_blocks", "no_text", "too_many_attachments", "msg_too_long", /* Slack */
@@ -180,7 +184,8 @@ static const char *const message_errors[] = {
 	NULL};
 // clang-format on
 
-/* Rejections of the account with the status 400 for which there is better advice than the general one. */
+/* Rejections of the account with the status 400 for which there is better advice than the general
+ * one. */
 static const struct {
 	const char *code, *meaning;
 } account_errors[] = {
@@ -191,9 +196,9 @@ static const struct {
 };
 
 /*
- * Slack documents: 400, the message is wrong or its user is gone; 403 and 404, the hook may not post, or its room is gone; 410, the
- * room is archived; 429 with Retry-After, too many messages; 500, try again. While a hook is rejected, its messages wait for an
- * operator, who can repair it.
+ * Slack documents: 400, the message is wrong or its user is gone; 403 and 404, the hook may not
+ * post, or its room is gone; 410, the room is archived; 429 with Retry-After, too many messages;
+ * 500, try again. While a hook is rejected, its messages wait for an operator, who can repair it.
  */
 void chat_classify(const struct post_response *response, struct delivery_result *out)
 {

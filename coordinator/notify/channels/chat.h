@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The channel types for chats that accept a message with one POST to a secret URL, their "incoming webhooks". */
+/* The channel types for chats that accept a message with one POST to a secret URL, their "incoming
+ * webhooks". */
 #ifndef QUORATE_NOTIFY_CHAT_H
 #define QUORATE_NOTIFY_CHAT_H
 

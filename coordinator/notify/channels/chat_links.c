@@ -18,7 +18,8 @@ bool chat_links_is_url_char(char c)
 	return c && strchr(URL_CHARS, c);
 }
 
-/* How many of CHARS are at TEXT + FROM, plus FROM. Punctuation at the end belongs to the sentence. */
+/* How many of CHARS are at TEXT + FROM, plus FROM. Punctuation at the end belongs to the
+ * sentence. */
 static size_t span(const char *text, size_t from, const char *chars, size_t max_bytes)
 {
 	size_t n = from;

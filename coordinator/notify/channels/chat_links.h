@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The addresses that may be links in a message. Chats and mail programs make a link of anything that looks like an address,
- * also in a monitor's name and in the response of a target. Only these addresses are left intact: the coordinator's own, and
- * those that people wrote as a monitor's target, memo or label, or in a comment.
+ * The addresses that may be links in a message. Chats and mail programs make a link of anything
+ * that looks like an address, also in a monitor's name and in the response of a target. Only these
+ * addresses are left intact: the coordinator's own, and those that people wrote as a monitor's
+ * target, memo or label, or in a comment.
  */
 #ifndef QUORATE_NOTIFY_CHAT_LINKS_H
 #define QUORATE_NOTIFY_CHAT_LINKS_H

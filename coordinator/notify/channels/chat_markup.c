@@ -3,7 +3,8 @@
 
 #include "proto/base/html.h"
 
-/* Slack acts upon three characters only, since its messages say "mrkdwn": false (docs.slack.dev, "Formatting text"). */
+/* Slack acts upon three characters only, since its messages say "mrkdwn": false (docs.slack.dev,
+ * "Formatting text"). */
 static const char *escape_slack(char c)
 {
 	return c == '"' ? NULL : html_replacement(c, 0);
@@ -30,7 +31,8 @@ static const char *escape_chatwork(char c)
 	return c == '[' ? "[\u200b" : NULL;
 }
 
-/* Google Chat acts upon <users/all> and <URL|text>, and LINE WORKS upon <m userId="all">. Neither has an escape. */
+/* Google Chat acts upon <users/all> and <URL|text>, and LINE WORKS upon <m userId="all">. Neither
+ * has an escape. */
 static const char *escape_tags(char c)
 {
 	return c == '<' ? "<\u200b" : NULL;
@@ -42,7 +44,8 @@ static const char *escape_telegram(char c)
 	return c == '@' ? "@\u200b" : c == '#' ? "#\u200b" : c == '/' ? "/\u200b" : NULL;
 }
 
-/* Older Matrix servers notify everybody of "@room", and clients make links of @user:server and #room:server. */
+/* Older Matrix servers notify everybody of "@room", and clients make links of @user:server and
+ * #room:server. */
 static const char *escape_matrix(char c)
 {
 	return c == '/' ? NULL : escape_telegram(c);
@@ -53,7 +56,8 @@ static const char *escape_html(char c)
 	return html_replacement(c, HTML_APOSTROPHES | HTML_LINE_BREAKS);
 }
 
-/* ntfy limits the bytes of the text, and those of the JSON around it. The bytes in JSON are never fewer. */
+/* ntfy limits the bytes of the text, and those of the JSON around it. The bytes in JSON are never
+ * fewer. */
 static size_t json_bytes(uint32_t c)
 {
 	if (c == '"' || c == '\\' || c == '\n' || c == '\r' || c == '\t')

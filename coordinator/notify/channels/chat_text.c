@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A text is read as a sequence of pieces: a link, or one character. A piece is escaped, measured, and then added wholly or
- * not at all. Rows and the values in a template take the same path, so no text from a monitor or a target avoids the escaping.
+ * A text is read as a sequence of pieces: a link, or one character. A piece is escaped, measured,
+ * and then added wholly or not at all. Rows and the values in a template take the same path, so no
+ * text from a monitor or a target avoids the escaping.
  */
 #include "coordinator/notify/channels/chat_text.h"
 
@@ -105,7 +106,8 @@ static void read_link(struct writer *w, struct reader *r, size_t n)
 			read_char(w, r, w->markup->escape_in_links);
 }
 
-/* Reads a URL that the author of a template has begun. The values in it are encoded, so that they cannot end it. */
+/* Reads a URL that the author of a template has begun. The values in it are encoded, so that they
+ * cannot end it. */
 static void read_own_link(struct writer *w, struct reader *r)
 {
 	while (has_more(r) && (r->in_value || chat_links_is_url_char(*r->at)))

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Formats a notification as a chat message within the service's length limit. Strings from monitors and targets
- * never become markup, mentions or links, except for the links that chat_links.h permits.
+ * Formats a notification as a chat message within the service's length limit. Strings from monitors
+ * and targets never become markup, mentions or links, except for the links that chat_links.h
+ * permits.
  */
 #ifndef QUORATE_NOTIFY_CHAT_TEXT_H
 #define QUORATE_NOTIFY_CHAT_TEXT_H
@@ -9,13 +10,14 @@
 #include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/chat_markup.h"
 
-/* The text of NOTIFICATION; the caller frees it. If it is too long, its longest rows are cut, between characters and never
- * inside of a link. */
+/* The text of NOTIFICATION; the caller frees it. If it is too long, its longest rows are cut,
+ * between characters and never inside of a link. */
 char *chat_text(const struct notification *notification, const struct chat_markup *markup);
 
 enum chat_source {
 	CHAT_VALUE, /* all of the text is escaped */
-	CHAT_TEMPLATE /* the text is a template's result with NOTIFICATION_MARKED; its values are escaped */
+	/* The text is a template's result with NOTIFICATION_MARKED; its values are escaped. */
+	CHAT_TEMPLATE
 };
 /* TEXT, which is a part of NOTIFICATION, escaped and cut in the same way; the caller frees it. */
 char *chat_escape(const struct notification *notification, const struct chat_markup *markup,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Chatwork, API v2 (developer.chatwork.com). It cannot recognize a repeated message, so the text says when one may be. */
+/* Chatwork, API v2 (developer.chatwork.com). It cannot recognize a repeated message, so the text
+ * says when one may be. */
 #include "coordinator/notify/channels/chatwork.h"
 
 #include "coordinator/notify/channels/chat.h"

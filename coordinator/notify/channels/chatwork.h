@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The channel type for Chatwork, whose API takes a form with a token, and not JSON at a secret URL as other chats do. */
+/* The channel type for Chatwork, whose API takes a form with a token, and not JSON at a secret URL
+ * as other chats do. */
 #ifndef QUORATE_NOTIFY_CHATWORK_H
 #define QUORATE_NOTIFY_CHATWORK_H
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The mail channel: its keys in coordinator.yml, and the conversion of a message to a submission. The password is read from a
- * file when the configuration is read, and is wiped with the channel.
+ * The mail channel: its keys in coordinator.yml, and the conversion of a message to a submission.
+ * The password is read from a file when the configuration is read, and is wiped with the channel.
  */
 #include "coordinator/notify/channels/email.h"
 
@@ -173,7 +173,8 @@ static const struct schema options_schema = {.name = "email", .fields = option_f
 
 /* ---- a channel */
 
-/* Deliveries go on when the configuration changes, so they share copies of what they need. The last one frees it. */
+/* Deliveries go on when the configuration changes, so they share copies of what they need. The last
+ * one frees it. */
 struct email {
 	int refs;
 	const struct email_options *options; /* until the channel is closed */
@@ -208,7 +209,8 @@ static char *make_url(const struct email_options *o)
 	int port = port_of(o->server);
 	bool implicit = o->tls == TLS_IMPLICIT || (o->tls == TLS_AUTO && port == PORT_SUBMISSIONS);
 	const char *scheme = implicit ? "smtps" : "smtp";
-	/* The path is the name in EHLO, which must be fully qualified (RFC 5321, 4.1.4). libcurl's default never is. */
+	/* The path is the name in EHLO, which must be fully qualified (RFC 5321, 4.1.4). libcurl's
+	 * default never is. */
 	char host[256] = "";
 	bool is_qualified = gethostname(host, sizeof(host) - 1) == 0 && strchr(host, '.');
 	const char *name = is_qualified ? host : strchr(o->from, '@') + 1,
@@ -282,7 +284,8 @@ static void delivery_free(struct delivery *d)
 	free(d);
 }
 
-/* Visitors choose the addresses of direct mails, so the rejection of one address must not make the channel count as failing. */
+/* Visitors choose the addresses of direct mails, so the rejection of one address must not make the
+ * channel count as failing. */
 static void classify_direct(const struct delivery *d, struct delivery_result *result)
 {
 	int status = d->to.item[0].status;
@@ -314,7 +317,8 @@ static void finish(struct delivery *d, struct delivery_result result)
 
 static void request_token(struct delivery *d);
 
-/* A cached token may have been revoked, so a new one gets its chance before the channel counts as failing. */
+/* A cached token may have been revoked, so a new one gets its chance before the channel counts as
+ * failing. */
 static void on_submitted(void *arg, const struct delivery_result *result, bool denied)
 {
 	struct delivery *d = arg;
@@ -435,7 +439,8 @@ static struct delivery *email_start_direct(void *state, const struct outgoing *m
 	return begin(d);
 }
 
-/* Google revokes a refresh token that is not used for six months. The request also detects an expired client secret. */
+/* Google revokes a refresh token that is not used for six months. The request also detects an
+ * expired client secret. */
 static struct delivery *email_renew(void *state, int64_t timeout_ms, delivery_fn done, void *arg)
 {
 	struct email *e = state;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * PutEvents (docs.aws.amazon.com, EventBridge API reference), signed by libcurl with Signature Version 4. EventBridge cannot
- * recognize a repeated event, so the id of the message is in its detail.
+ * PutEvents (docs.aws.amazon.com, EventBridge API reference), signed by libcurl with Signature
+ * Version 4. EventBridge cannot recognize a repeated event, so the id of the message is in its
+ * detail.
  */
 #include "coordinator/notify/channels/eventbridge.h"
 
@@ -90,7 +91,8 @@ static void *eventbridge_open(
 
 /* ---- an attempt */
 
-/* The other codes of an entry, such as AccessDeniedException and InvalidArgument, can concern the account or the bus. */
+/* The other codes of an entry, such as AccessDeniedException and InvalidArgument, can concern the
+ * account or the bus. */
 static enum delivery_outcome outcome_of_entry(const char *code)
 {
 	if (!code || strcmp(code, "ThrottlingException") == 0 || strncmp(code, "Internal", 8) == 0)
@@ -112,7 +114,8 @@ static void classify_entry(const char *text, struct delivery_result *out)
 	json_decref(response);
 }
 
-/* EventBridge responds with 400 to a wrong signature, an invalid event and too many events alike; the body names the exception. */
+/* EventBridge responds with 400 to a wrong signature, an invalid event and too many events alike;
+ * the body names the exception. */
 static void classify_put_events(const struct post_response *response, struct delivery_result *out)
 {
 	static const char *const too_large[] = {"Total size of the entries", NULL};
@@ -181,7 +184,8 @@ static struct delivery *eventbridge_start(
 
 /* ---- a test */
 
-/* The key need not have the right to describe the bus. The test event that follows reports every other error. */
+/* The key need not have the right to describe the bus. The test event that follows reports every
+ * other error. */
 static void classify_bus(const struct post_response *response, struct delivery_result *out)
 {
 	if (response->code != CURLE_OK || response->status < 400 ||

@@ -119,8 +119,11 @@ static void add_value(struct buf *out, char *value, enum fill_place place)
 
 /* ---- templates */
 
-/* The next name in *TEMPLATE, without its braces and the blanks beside them; the caller frees it. *BEFORE: the length of the
- * text before it. *TEMPLATE becomes what follows. NULL: there is no further name. */
+/*
+ * The next name in *TEMPLATE, without its braces and the blanks beside them; the caller frees it.
+ * *BEFORE: the length of the text before it. *TEMPLATE becomes what follows. NULL: there is no
+ * further name.
+ */
 static char *next_name(const char **template, size_t *before)
 {
 	const char *from = strstr(*template, "{{"), *to = from ? strstr(from, "}}") : NULL;

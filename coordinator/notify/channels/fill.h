@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Templates that operators write for their receivers, in which {{name}} is a placeholder for a value of the
- * message. Values are escaped for their context, so they cannot break out of the surrounding syntax.
+ * Templates that operators write for their receivers, in which {{name}} is a placeholder for a
+ * value of the message. Values are escaped for their context, so they cannot break out of the
+ * surrounding syntax.
  */
 #ifndef QUORATE_NOTIFY_FILL_H
 #define QUORATE_NOTIFY_FILL_H
@@ -27,14 +28,14 @@ enum fill_place {
 	FILL_MARKUP  /* XML and HTML */
 };
 /*
- * Expands the placeholders of TEMPLATE; the caller frees the result. The values inserted from FACTS are
- * limited to FILL_MAX_BYTES in total, and the excess is omitted.
+ * Expands the placeholders of TEMPLATE; the caller frees the result. The values inserted from FACTS
+ * are limited to FILL_MAX_BYTES in total, and the excess is omitted.
  */
 #define FILL_MAX_BYTES (1u << 20)
 char *fill_text(const char *template, struct facts *facts, enum fill_place place);
 /*
- * Copies the JSON value TEMPLATE and expands the placeholders in its strings; returns a new reference. A
- * string that is exactly "{{message}}" becomes the whole message, as an object.
+ * Copies the JSON value TEMPLATE and expands the placeholders in its strings; returns a new
+ * reference. A string that is exactly "{{message}}" becomes the whole message, as an object.
  */
 json_t *fill_json(const json_t *template, struct facts *facts);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The fields of each format are those of its documents: cloudevents.io (spec 1.0.2), prometheus.io ("webhook_config") and
- * mackerel.io ("Webhook notifications").
+ * The fields of each format are those of its documents: cloudevents.io (spec 1.0.2), prometheus.io
+ * ("webhook_config") and mackerel.io ("Webhook notifications").
  */
 #include "coordinator/notify/channels/formats.h"
 
@@ -166,8 +166,8 @@ static json_t *make_mackerel(const char *id, const struct notification *notifica
 	const char *status = status_of(notification), *name = alert_subject_name(a);
 	/* The channels of customers get no names of people. */
 	bool by_hand = a->closed.by || text_same(a->closed_because, CLOSED_BY_HAND);
-	if (json_is_true(
-		    json_object_get(data, "ended"))) /* a test has the status "ok" from the start */
+	/* A test has the status "ok" from the start. */
+	if (json_is_true(json_object_get(data, "ended")))
 		return NULL;
 	json_t *alert = json_pack("{s:s, s:s, s:b, s:s, s:s}", "id",
 		notification->alert ? notification->alert : id, "status", status, "isOpen",

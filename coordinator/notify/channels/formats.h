@@ -20,7 +20,8 @@ extern const char *const webhook_formats[]; /* their names; NULL-terminated */
 
 /*
  * Converts MESSAGE with this ID to FORMAT; the caller frees the result. NULL: the format cannot
- * represent it. Takes ownership of OWN, the custom body for Pushover; it is NULL for the other formats.
+ * represent it. Takes ownership of OWN, the custom body for Pushover; it is NULL for the other
+ * formats.
  */
 char *format_message(enum webhook_format format, const char *id, json_t *message, json_t *own);
 const char *format_content_type(enum webhook_format format);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Google Chat, method spaces.messages.create (developers.google.com/workspace/chat). The case is the key of a thread. */
+/* Google Chat, method spaces.messages.create (developers.google.com/workspace/chat). The case is
+ * the key of a thread. */
 #include "coordinator/notify/channel.h"
 
 #include "coordinator/notify/channels/chat.h"
@@ -39,7 +40,8 @@ static char *make_url(const char *url, bool threaded)
 		url, memchr(url, '?', n) ? '&' : '?');
 }
 
-/* Members who follow only the main conversation are not notified of replies, so a message that wakes is no reply. */
+/* Members who follow only the main conversation are not notified of replies, so a message that
+ * wakes is no reply. */
 static bool is_in_thread(const struct notification *b)
 {
 	return b->case_id && (b->effect == EFFECT_INFORMS || b->event.type == EVENT_OPENED);

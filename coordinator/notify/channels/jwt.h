@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The signed assertion that a service account exchanges for an access token (RFC 7523), with RS256. */
+/* The signed assertion that a service account exchanges for an access token (RFC 7523), with
+ * RS256. */
 #ifndef QUORATE_NOTIFY_JWT_H
 #define QUORATE_NOTIFY_JWT_H
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * LINE, Messaging API (developers.line.biz). A request with a retry key that LINE has accepted before is rejected with 409, so
- * nobody gets a message twice.
+ * LINE, Messaging API (developers.line.biz). A request with a retry key that LINE has accepted
+ * before is rejected with 409, so nobody gets a message twice.
  */
 #include "coordinator/notify/channels/line.h"
 
@@ -51,8 +51,8 @@ static const struct schema options_schema = {.name = "line",
 
 /* ---- a channel */
 
-/* 409: LINE has accepted the message before. 429 with "monthly limit" can be temporary: a large broadcast of the same
- * account reserves messages while it runs. */
+/* 409: LINE has accepted the message before. 429 with "monthly limit" can be temporary: a large
+ * broadcast of the same account reserves messages while it runs. */
 void line_classify(const struct post_response *response, struct delivery_result *out)
 {
 	long status = response->code == CURLE_OK ? response->status : 0;

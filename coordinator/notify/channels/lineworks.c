@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * LINE WORKS, API 2.0 (developers.worksmobile.com, "Authentication with a Service Account" and "Send messages"). An access
- * token is valid for a day. It is requested when there is none, and again when LINE WORKS does not accept it any more.
+ * LINE WORKS, API 2.0 (developers.worksmobile.com, "Authentication with a Service Account" and
+ * "Send messages"). An access token is valid for a day. It is requested when there is none, and
+ * again when LINE WORKS does not accept it any more.
  */
 #include "coordinator/notify/channels/lineworks.h"
 

@@ -68,7 +68,8 @@ static void put_base64(struct buf *out, const char *data, size_t n)
 	put(out, "%s", line);
 }
 
-/* A header with any text, as one line. Encoded words (RFC 2047) are not divided within a character. */
+/* A header with any text, as one line. Encoded words (RFC 2047) are not divided within a
+ * character. */
 static void put_header(struct buf *out, const char *name, const char *value)
 {
 	char *line = utf8_replace_controls(mem_strdup(value), ' ');
@@ -90,7 +91,8 @@ static void put_header(struct buf *out, const char *name, const char *value)
 	free(line);
 }
 
-/* TEXT with CRLF as its line breaks, which text has also inside of base64 (RFC 2046, 4.1.1). The caller frees it. */
+/* TEXT with CRLF as its line breaks, which text has also inside of base64 (RFC 2046, 4.1.1). The
+ * caller frees it. */
 static char *with_crlf(const char *text)
 {
 	char *out = mem_alloc(2 * strlen(text) + 1), *end = out;
@@ -151,8 +153,8 @@ static void put_recipients(struct buf *out, const struct strings *to)
 }
 
 /*
- * All mails of an alert reply to a mail that was never sent. So they are one thread, whichever of them arrive, and also
- * when the alert is opened a second time.
+ * All mails of an alert reply to a mail that was never sent. So they are one thread, whichever of
+ * them arrive, and also when the alert is opened a second time.
  */
 static void put_thread(struct buf *out, const struct mail *mail, const struct notification *b)
 {
@@ -170,14 +172,16 @@ static void put_subject(struct buf *out, const struct mail *mail, const struct n
 	free(own);
 }
 
-/* The text as HTML; the caller frees it. NULL: the channel has a text of its own, and none in HTML. */
+/* The text as HTML; the caller frees it. NULL: the channel has a text of its own, and none in
+ * HTML. */
 static char *make_html(const struct mail *mail, const struct notification *b)
 {
 	char *own = mail_html_fill(b, mail->html);
 	return own || b->own_text ? own : mail_html(b);
 }
 
-/* Mail programs block data URLs and remote images, but show a related part (RFC 2387). IMAGE is "data:TYPE;base64,DATA". */
+/* Mail programs block data URLs and remote images, but show a related part (RFC 2387). IMAGE is
+ * "data:TYPE;base64,DATA". */
 static void put_related(struct buf *out, const char *html, const char *image)
 {
 	const char *type = image + strlen("data:"), *data = strchr(image, ',') + 1;

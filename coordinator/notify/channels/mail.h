@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A notification as a mail: its headers, a part of plain text and one of HTML. Everything but the addresses is encoded, so no
- * name of a monitor can add a header or end the mail, and no server has to know more than ASCII.
+ * A notification as a mail: its headers, a part of plain text and one of HTML. Everything but the
+ * addresses is encoded, so no name of a monitor can add a header or end the mail, and no server has
+ * to know more than ASCII.
  */
 #ifndef QUORATE_NOTIFY_MAIL_H
 #define QUORATE_NOTIFY_MAIL_H

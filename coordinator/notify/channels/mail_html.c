@@ -14,7 +14,8 @@
 
 #define put(out, ...) ensure(buf_printf((out), __VA_ARGS__) == 0)
 
-/* Programs that ignore the style sheet show the colours of the attributes: dark text on a light ground. */
+/* Programs that ignore the style sheet show the colours of the attributes: dark text on a light
+ * ground. */
 static const char style[] =
 	"body{margin:0;padding:16px;font:15px/1.5 sans-serif;background:#fff;color:#1c2024}"
 	"h1{margin:0 0 12px;padding:10px 14px;font-size:17px;border-left:5px solid}"

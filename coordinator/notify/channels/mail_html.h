@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The HTML part of a mail. It loads nothing, and follows the reader's choice of light or dark colours. */
+/* The HTML part of a mail. It loads nothing, and follows the reader's choice of light or dark
+ * colours. */
 #ifndef QUORATE_NOTIFY_MAIL_HTML_H
 #define QUORATE_NOTIFY_MAIL_HTML_H
 

@@ -100,7 +100,8 @@ static char *make_url(const struct matrix_options *o, const char *key)
 	return url;
 }
 
-/* By default, an m.notice notifies nobody. An empty m.mentions turns off the search for names in the text. */
+/* By default, an m.notice notifies nobody. An empty m.mentions turns off the search for names in
+ * the text. */
 static char *make_body(const struct notification *notification)
 {
 	char *text = chat_text(notification, &chat_matrix);

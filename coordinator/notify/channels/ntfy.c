@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * ntfy (docs.ntfy.sh, "Publish as JSON"). JSON goes to the root of the server and names the topic, so that no text has to fit
- * into a header. Whoever knows a topic on a public server can read it, so the topic is a secret.
+ * ntfy (docs.ntfy.sh, "Publish as JSON"). JSON goes to the root of the server and names the topic,
+ * so that no text has to fit into a header. Whoever knows a topic on a public server can read it,
+ * so the topic is a secret.
  */
 #include "coordinator/notify/channel.h"
 
@@ -99,8 +100,8 @@ static void *ntfy_open(
 	return NULL;
 }
 
-/* ntfy 2.21 sometimes responds with 403 to a valid token when requests from one address overlap. So this status is not reported
- * at once. A wrong token gets 401. */
+/* ntfy 2.21 sometimes responds with 403 to a valid token when requests from one address overlap. So
+ * this status is not reported at once. A wrong token gets 401. */
 static void classify_ntfy(const struct post_response *response, struct delivery_result *out)
 {
 	chat_classify(response, out);
@@ -173,7 +174,8 @@ static int daily_quota(const void *options)
 
 NOTIFICATION_HEARS(struct ntfy_options)
 
-/* By default a server gives a client one more request every five seconds, and its 429 has no Retry-After. */
+/* By default a server gives a client one more request every five seconds, and its 429 has no
+ * Retry-After. */
 const struct channel_type ntfy_channel = {
 	.options = &options_schema,
 	.for_people = true,

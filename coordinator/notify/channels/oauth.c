@@ -178,7 +178,8 @@ static bool store_token(struct oauth *o, const json_t *body)
 	return true;
 }
 
-/* Only the codes of RFC 6749, section 5.2, are shown: other parts of a response may repeat a credential. */
+/* Only the codes of RFC 6749, section 5.2, are shown: other parts of a response may repeat a
+ * credential. */
 static void add_error_code(const json_t *body, struct delivery_result *out)
 {
 	static const char *const codes[] = {"invalid_request", "invalid_client", "invalid_grant",

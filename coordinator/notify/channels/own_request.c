@@ -93,7 +93,8 @@ static void check_value(
 	}
 }
 
-/* Whether NAME may be the name of a header that operators set. Those of the transport and of the signature are ours. */
+/* Whether NAME may be the name of a header that operators set. Those of the transport and of the
+ * signature are ours. */
 static bool is_header_name(const char *name)
 {
 	static const char token[] = "!#$%&'*+-.^_`|~0123456789"

@@ -8,16 +8,18 @@
 
 #include <curl/curl.h>
 
-/* For a field of the type json_t *: an object or a list becomes JSON, and a string is sent as it is. NULL: it is not set. */
+/* For a field of the type json_t *: an object or a list becomes JSON, and a string is sent as it
+ * is. NULL: it is not set. */
 extern const struct field_custom own_body_custom;
 
-/* Adds a problem for each mistake in BODY (may be NULL) and HEADERS. PATH is that of the channel. */
+/* Adds a problem for each mistake in BODY (may be NULL) and HEADERS. PATH is that of the
+ * channel. */
 void own_request_check(const json_t *body, const struct pairs *headers, const char *path,
 	struct problems *problems);
 /* Expands the placeholders of BODY; the caller frees the result. */
 char *own_request_body(const json_t *body, const struct pairs *headers, struct facts *facts);
-/* Appends HEADERS with their placeholders expanded to LIST, and for BODY (may be NULL) a Content-Type if they have none. Returns the
- * list. */
+/* Appends HEADERS with their placeholders expanded to LIST, and for BODY (may be NULL) a
+ * Content-Type if they have none. Returns the list. */
 struct curl_slist *own_request_headers(struct curl_slist *list, const json_t *body,
 	const struct pairs *headers, struct facts *facts);
 

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * PagerDuty, Events API v2 (developer.pagerduty.com). Events with the same key are about one incident: it is opened, acknowledged
- * and resolved as the alert is, and an event that comes twice does no harm.
+ * PagerDuty, Events API v2 (developer.pagerduty.com). Events with the same key are about one
+ * incident: it is opened, acknowledged and resolved as the alert is, and an event that comes twice
+ * does no harm.
  *
- * An acknowledged incident notifies nobody again, and quorate does not learn of an acknowledgement in PagerDuty. So a new reason to
- * wake people resolves the incident, and then triggers another one. Both have the same key, so no state is needed to find the incident
- * later. An interrupted attempt is repeated whole: it may page twice, but cannot stay silent.
+ * An acknowledged incident notifies nobody again, and quorate does not learn of an acknowledgement
+ * in PagerDuty. So a new reason to wake people resolves the incident, and then triggers another
+ * one. Both have the same key, so no state is needed to find the incident later. An interrupted
+ * attempt is repeated whole: it may page twice, but cannot stay silent.
  */
 #include "coordinator/notify/channels/pager.h"
 
@@ -53,9 +55,10 @@ static const struct schema options_schema = {.name = "pagerduty", .fields = opti
 /* ---- events */
 
 /*
- * NULL: PagerDuty gets no event. A trigger after a resolve opens a new incident, so only messages whose incident will be
- * resolved may trigger: a comment on an acknowledged or closed alert does not. Somebody may have resolved the incident in PagerDuty, so
- * with wake_after exactly those messages trigger that may wake. That includes a reminder, which an open incident ignores.
+ * NULL: PagerDuty gets no event. A trigger after a resolve opens a new incident, so only messages
+ * whose incident will be resolved may trigger: a comment on an acknowledged or closed alert does
+ * not. Somebody may have resolved the incident in PagerDuty, so with wake_after exactly those
+ * messages trigger that may wake. That includes a reminder, which an open incident ignores.
  */
 static const char *action_of(const struct notification *n)
 {
@@ -107,7 +110,8 @@ static const char *severity_of(enum severity severity)
 	return severity >= SEVERITY_WARNING ? severity_names[severity] : "error";
 }
 
-/* An incident that stands for several alerts begins with what they share. The caller frees the text. */
+/* An incident that stands for several alerts begins with what they share. The caller frees the
+ * text. */
 static char *title_of(const struct pager_options *options, const struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
@@ -312,8 +316,10 @@ static void pager_cancel(struct delivery *d)
 	delivery_free(d);
 }
 
-/* A trigger for an incident that somebody has resolved by hand would page a recipient who is off duty, or for a recovery.
- * An alert that only informs has no incident that a change could update. */
+/*
+ * A trigger for an incident that somebody has resolved by hand would page a recipient who is off
+ * duty, or for a recovery. An alert that only informs has no incident that a change could update.
+ */
 static bool hears(const void *options UNUSED, const struct alert_event *message)
 {
 	return !message->quiet && !outage_facts_is_recovery(message) &&

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * A delivery is one call, to the next number that Twilio accepts. The outbox counts the calls, and begins the next one. Twilio asks
- * the coordinator what to say, and reports the pressed keys, at an address with a secret that each call has for itself. A channel
- * has one call at a time, so that one alert does not find the line busy with another. Deliveries go on when the configuration
+ * A delivery is one call, to the next number that Twilio accepts. The outbox counts the calls, and
+ * begins the next one. Twilio asks the coordinator what to say, and reports the pressed keys, at an
+ * address with a secret that each call has for itself. A channel has one call at a time, so that
+ * one alert does not find the line busy with another. Deliveries go on when the configuration
  * changes, so they share what they need of it.
  *
- * Twilio places a call even if it cannot reach the coordinator. So the call's status is polled until its first request arrives.
+ * Twilio places a call even if it cannot reach the coordinator. So the call's status is polled
+ * until its first request arrives.
  *
- * After a restart the outbox repeats its attempt, while the call may go on. That call is resumed, and its outcome is that of the
- * repeated attempt.
+ * After a restart the outbox repeats its attempt, while the call may go on. That call is resumed,
+ * and its outcome is that of the repeated attempt.
  */
 #include "coordinator/notify/channels/phone.h"
 
@@ -93,24 +95,25 @@ struct delivery {
 	struct phone *phone;
 	char *key;  /* of the attempt */
 	char *text; /* the spoken text */
-	size_t earlier,
-		calls; /* the calls of earlier attempts; and the total, including this attempt */
+	/* The calls of earlier attempts; and the total, including this attempt. */
+	size_t earlier, calls;
 	char secret[2 * SECRET_BYTES + 1]; /* of the present call; "": there is none */
 	struct phone_keys keys;            /* a test is settled when somebody has heard it */
-	bool resumed; /* an earlier run has placed the call; its secret comes with Twilio's next request */
+	/* An earlier run has placed the call; its secret comes with Twilio's next request. */
+	bool resumed;
 	bool waited;             /* another call had the line at its start */
 	bool test;               /* the first number is called once, and only hears the message */
 	bool placed;             /* Twilio has accepted a call */
 	bool called_back;        /* a request of Twilio about this call has arrived */
 	struct twilio_call call; /* as Twilio's API has last described it */
-	struct delivery
-		*pending_request; /* the running request for a call or its status; NULL: none */
-	struct timer poll;        /* runs until the next request for the status */
-	struct timer timer;       /* begins the next call, or ends the delivery */
-	int64_t timeout_ms;       /* of a request */
-	size_t refused;           /* requests in a row that led to no call */
-	struct delivery_result
-		denial; /* the last of them that rejected the account; zero: none did */
+	/* The running request for a call or its status; NULL: none. */
+	struct delivery *pending_request;
+	struct timer poll;  /* runs until the next request for the status */
+	struct timer timer; /* begins the next call, or ends the delivery */
+	int64_t timeout_ms; /* of a request */
+	size_t refused;     /* requests in a row that led to no call */
+	/* The last of them that rejected the account; zero: none did. */
+	struct delivery_result denial;
 	struct delivery_result result;
 	delivery_fn done;
 	void *arg;
@@ -207,7 +210,8 @@ static void classify_call(const struct post_response *response, struct delivery_
 		twilio_call_read(&d->call, response->text);
 }
 
-/* Requests a call with FORM, or with NULL the status of the current call. Takes ownership of FORM. */
+/* Requests a call with FORM, or with NULL the status of the current call. Takes ownership of
+ * FORM. */
 static void request(struct delivery *d, char *form, delivery_fn done)
 {
 	const struct phone *phone = d->phone;
@@ -253,8 +257,11 @@ static void store_call(struct delivery *d)
 	json_decref(resume_data);
 }
 
-/* A number that cannot be called must not keep the others from being called. The account may be rejected for some numbers only,
- * such as those of one country, so the message waits only when no number can be called. */
+/*
+ * A number that cannot be called must not keep the others from being called. The account may be
+ * rejected for some numbers only, such as those of one country, so the message waits only when no
+ * number can be called.
+ */
 static void on_call_requested(void *arg, const struct delivery_result *result)
 {
 	struct delivery *d = arg;
@@ -291,8 +298,8 @@ static void request_call(struct delivery *d)
 	struct post_pair form[] = {{"To", phone->number[d->calls++ % phone->n]},
 		{"From", phone->from}, {"Url", url}, {"StatusCallback", url}, {"Timeout", RING_S},
 		{"MachineDetection", "Enable"}};
-	/* Only a test uses the last field. Detection delays the message, and can mistake a person for a machine; an alert needs
-	 * a key anyway. */
+	/* Only a test uses the last field. Detection delays the message, and can mistake a person
+	 * for a machine; an alert needs a key anyway. */
 	size_t n_fields = ARRAY_LEN(form) - !d->test;
 	request(d, post_form(form, n_fields), on_call_requested);
 	free(url);
@@ -333,7 +340,8 @@ static void adopt_resumed_outcome(struct delivery *d)
 	mem_set(&phone->resumed_key, NULL);
 }
 
-/* The turn of D has come, or its call has ended. After a wait the message may no longer be due, so the outbox decides again. */
+/* The turn of D has come, or its call has ended. After a wait the message may no longer be due, so
+ * the outbox decides again. */
 static void advance_call(void *arg)
 {
 	struct delivery *d = arg;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The channel type for telephones, by way of Twilio: people are called one after the other until a key settles the alerts. */
+/* The channel type for telephones, by way of Twilio: people are called one after the other until a
+ * key settles the alerts. */
 #ifndef QUORATE_NOTIFY_PHONE_H
 #define QUORATE_NOTIFY_PHONE_H
 

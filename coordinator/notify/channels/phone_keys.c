@@ -22,7 +22,8 @@ struct phone_step phone_keys_press(
 	keys->nine = !after_nine;
 	if (!after_nine)
 		return (struct phone_step){CALLBACK_NOTHING, PHONE_SURE};
-	/* Without a channel for it, a program that follows the event stream may still act, but nobody can rely on that. */
+	/* Without a channel for it, a program that follows the event stream may still act, but
+	 * nobody can rely on that. */
 	keys->settled |= offer->action;
 	return (struct phone_step){
 		CALLBACK_REQUEST_ACTION, offer->action ? PHONE_REQUESTED : PHONE_NO_ACTION};

@@ -16,7 +16,8 @@ struct phone_step {
 	enum phone_phrase phrase; /* what is said next */
 };
 
-/* The person has pressed KEY. HAS_NEXT_NUMBER: the channel has another number to call in this round. */
+/* The person has pressed KEY. HAS_NEXT_NUMBER: the channel has another number to call in this
+ * round. */
 struct phone_step phone_keys_press(
 	struct phone_keys *keys, char key, const struct call_offer *offer, bool has_next_number);
 

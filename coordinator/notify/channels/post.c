@@ -132,7 +132,8 @@ void post_deny(
 	post_explain(out, meaning);
 }
 
-/* Whether the receiver asks for a pause: with 429, or with 502, 503 or 504 if it says for how long. */
+/* Whether the receiver asks for a pause: with 429, or with 502, 503 or 504 if it says for how
+ * long. */
 static bool asks_for_pause(long status, int64_t retry_after_s)
 {
 	return status == 429 || ((status >= 502 && status <= 504) && retry_after_s > 0);

@@ -69,7 +69,8 @@ json_t *pushover_message(const struct notification *n, json_t *own)
 
 /* ---- responses */
 
-/* A rejection has a member with the name of the invalid field. Its `errors` may repeat a credential, and are not shown. */
+/* A rejection has a member with the name of the invalid field. Its `errors` may repeat a
+ * credential, and are not shown. */
 static const struct {
 	const char *name;
 	enum delivery_outcome outcome;

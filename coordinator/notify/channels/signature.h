@@ -22,13 +22,13 @@ struct signing_keys {
 	size_t n; /* 0: unsigned */
 };
 /*
- * Parses TEXT: one or more space-separated keys, each "whsec_" followed by 24 to 64 bytes in base64. On error,
- * returns -1 and sets *WHY to a static description of the accepted format.
+ * Parses TEXT: one or more space-separated keys, each "whsec_" followed by 24 to 64 bytes in
+ * base64. On error, returns -1 and sets *WHY to a static description of the accepted format.
  */
 MUST_CHECK int signing_keys_parse(const char *text, struct signing_keys *out, const char **why);
 /*
- * Loads the keys from SECRET, or else from SECRET_FILE, which must not be readable by other users. If both are
- * NULL, there are no keys. Returns -1 and WHY on error.
+ * Loads the keys from SECRET, or else from SECRET_FILE, which must not be readable by other users.
+ * If both are NULL, there are no keys. Returns -1 and WHY on error.
  */
 MUST_CHECK int signing_keys_load(const char *secret, const char *secret_file,
 	struct signing_keys *out, char why[CHANNEL_WHY_SIZE]);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Slack's markup has no escape for '*', '_', '~' and '`', so text from monitors and targets is always plain_text. Markup is used
- * for links only. They are no buttons, because Slack reports each click on a button to the app, and a webhook cannot receive that.
+ * Slack's markup has no escape for '*', '_', '~' and '`', so text from monitors and targets is
+ * always plain_text. Markup is used for links only. They are no buttons, because Slack reports each
+ * click on a button to the app, and a webhook cannot receive that.
  */
 #include "coordinator/notify/channels/slack_blocks.h"
 
@@ -24,7 +25,8 @@ static const char *color_of(const struct notification *b)
 	return b->event.alert.severity == SEVERITY_WARNING ? "#e8a317" : "#d13415";
 }
 
-/* Slack rejects an empty text, too. Without "emoji": false, a name such as ":fire:" would become a picture. */
+/* Slack rejects an empty text, too. Without "emoji": false, a name such as ":fire:" would become a
+ * picture. */
 static void add_plain(json_t *blocks, const char *text, size_t n)
 {
 	if (n > 0)
@@ -33,7 +35,8 @@ static void add_plain(json_t *blocks, const char *text, size_t n)
 					"type", "plain_text", "text", text, n, "emoji", 0));
 }
 
-/* Adds a line with a link to the N bytes of URL, if OUT has room for it and lacks it. LABEL NULL: the link shows its address. */
+/* Adds a line with a link to the N bytes of URL, if OUT has room for it and lacks it. LABEL NULL:
+ * the link shows its address. */
 static void add_link(
 	struct buf *out, const struct notification *b, const char *url, size_t n, const char *label)
 {
@@ -47,7 +50,8 @@ static void add_link(
 	free(raw);
 }
 
-/* Plain text has no links, so the permitted URLs of the rows, such as a runbook in the memo, are repeated. */
+/* Plain text has no links, so the permitted URLs of the rows, such as a runbook in the memo, are
+ * repeated. */
 static void add_row_links(struct buf *out, const struct notification *b)
 {
 	json_t *permitted = chat_links_new(b);

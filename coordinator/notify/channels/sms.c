@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * SMS by Twilio (twilio.com/docs, "Messages resource"). An attempt makes one request for each number, one after the other.
- * Twilio cannot recognize a repeated request, so the channel remembers which numbers have a message that is not finished, and
- * a later attempt skips them. This record and the count of the day are in memory, and last as long as the configuration.
+ * SMS by Twilio (twilio.com/docs, "Messages resource"). An attempt makes one request for each
+ * number, one after the other. Twilio cannot recognize a repeated request, so the channel remembers
+ * which numbers have a message that is not finished, and a later attempt skips them. This record
+ * and the count of the day are in memory, and last as long as the configuration.
  *
- * Twilio accepts a message before a carrier sees it, so the attempt then polls the status of each message for some time. A status
- * callback would need a door that Twilio can reach. Some carriers block texts with a link, so a filtered one is repeated without it.
+ * Twilio accepts a message before a carrier sees it, so the attempt then polls the status of each
+ * message for some time. A status callback would need a door that Twilio can reach. Some carriers
+ * block texts with a link, so a filtered one is repeated without it.
  */
 #include "coordinator/notify/channel.h"
 
@@ -30,10 +32,12 @@
 
 #define NUMBERS_MAX    10
 #define UNFINISHED_MAX 1000 /* records; a message without one is repeated to all numbers */
-/* The outbox reports a pause as trouble, and learns no rate from it, if it is longer than a minute. */
+/* The outbox reports a pause as trouble, and learns no rate from it, if it is longer than a
+ * minute. */
 #define LIMIT_PAUSE_MIN_MS (2 * MINUTE_MS)
 
-/* Twilio may bill a message that it accepts and cannot deliver, and most_a_day counts it. So it is retried less often than others. */
+/* Twilio may bill a message that it accepts and cannot deliver, and most_a_day counts it. So it is
+ * retried less often than others. */
 static const int64_t undelivered_ms[] = {MINUTE_MS, 5 * MINUTE_MS, 30 * MINUTE_MS};
 static const struct throttle_waits undelivered_waits = {undelivered_ms, ARRAY_LEN(undelivered_ms)};
 
@@ -84,7 +88,8 @@ static const struct schema options_schema = {.name = "sms",
 
 /* ---- a channel */
 
-/* Deliveries go on when the configuration changes, so they share this struct. The last user frees it. */
+/* Deliveries go on when the configuration changes, so they share this struct. The last user frees
+ * it. */
 struct sms {
 	int refs;
 	const struct notification_style *style; /* borrowed until close; deliveries do not use it */
@@ -161,22 +166,23 @@ struct delivery {
 	bool test;         /* every rejected number is reported to the person who tests */
 	bool counted;      /* this attempt has added the message to sms.today */
 	bool billed;       /* Twilio has accepted a message of this attempt */
-	unsigned
-		reached; /* a bit for each number whose message Twilio has accepted, unless it is undelivered */
+	/* A bit for each number whose message Twilio has accepted, unless it is undelivered. */
+	unsigned reached;
 	struct twilio_message message[NUMBERS_MAX]; /* those of this attempt */
 	size_t next;                                /* the index of the number that has its turn */
 	size_t polls; /* rounds of status requests that were scheduled */
 	int64_t polling_ends_at_ms;
 	struct delivery *request;
-	struct timer
-		timer; /* begins the attempt from the loop, or the next round of status requests */
+	/* begins the attempt from the loop, or the next round of status requests */
+	struct timer timer;
 	int64_t timeout_ms;            /* of a request */
 	struct delivery_result result; /* the most serious failure of a number */
 	delivery_fn done;
 	void *arg;
 };
 
-/* A message that Twilio did not accept cost nothing, so an outage of Twilio does not use up the limit. */
+/* A message that Twilio did not accept cost nothing, so an outage of Twilio does not use up the
+ * limit. */
 static void delivery_free(struct delivery *d)
 {
 	if (d->request)
@@ -227,7 +233,8 @@ static bool is_rejection(enum delivery_outcome outcome)
 	return outcome == DELIVERY_DEAD || outcome == DELIVERY_DENIED;
 }
 
-/* Once a number has the message, the rejections of others are final: retries would hold back its newer messages. */
+/* Once a number has the message, the rejections of others are final: retries would hold back its
+ * newer messages. */
 static void finish(struct delivery *d)
 {
 	struct delivery_result result = d->result;
@@ -255,7 +262,8 @@ static void finish(struct delivery *d)
 	free(receipts);
 }
 
-/* The failure of one number does not hold back the others. The one that most needs a retry is the result of the attempt. */
+/* The failure of one number does not hold back the others. The one that most needs a retry is the
+ * result of the attempt. */
 static void note_failure(struct delivery *d, const struct delivery_result *result)
 {
 	enum delivery_outcome worst = d->result.outcome;
@@ -266,7 +274,8 @@ static void note_failure(struct delivery *d, const struct delivery_result *resul
 		d->result = *result;
 }
 
-/* Requests the account's messages, or the one with SID, for the number that has its turn. Takes ownership of FORM. */
+/* Requests the account's messages, or the one with SID, for the number that has its turn. Takes
+ * ownership of FORM. */
 static void request(struct delivery *d, const char *sid, char *form, post_classify_fn classify,
 	delivery_fn done)
 {
@@ -284,7 +293,8 @@ static void request(struct delivery *d, const char *sid, char *form, post_classi
 
 /* ---- the status of accepted messages */
 
-/* Reads the message's status from a successful response. OUT is DONE unless the message is undelivered. */
+/* Reads the message's status from a successful response. OUT is DONE unless the message is
+ * undelivered. */
 static void read_message_status(
 	struct delivery *d, const struct post_response *response, struct delivery_result *out)
 {

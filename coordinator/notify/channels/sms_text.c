@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * A segment of a long SMS has 153 characters of the GSM alphabet (3GPP TS 23.038). One other character makes the whole message
- * UCS-2, with 67 characters in a segment.
+ * A segment of a long SMS has 153 characters of the GSM alphabet (3GPP TS 23.038). One other
+ * character makes the whole message UCS-2, with 67 characters in a segment.
  */
 #include "coordinator/notify/channels/sms_text.h"
 
@@ -123,7 +123,8 @@ static char *compose_encoded(const struct notification *b, const char *end)
 	return compose(b, ucs2, end);
 }
 
-/* The text with names in the place of the organizations' titles, and with at most CHARS of the name of a single monitor. */
+/* The text with names in the place of the organizations' titles, and with at most CHARS of the name
+ * of a single monitor. */
 static char *compose_shortened(const struct notification *b, const char *end, size_t chars)
 {
 	struct notification copy = *b;
@@ -147,7 +148,8 @@ static char *compose_shortened(const struct notification *b, const char *end, si
 	return text;
 }
 
-/* Names are shortened to make room for the link that acknowledges. They stay whole if it does not fit even then. */
+/* Names are shortened to make room for the link that acknowledges. They stay whole if it does not
+ * fit even then. */
 static char *compose_best(const struct notification *b, const char *end)
 {
 	static const size_t name_chars[] = {SIZE_MAX, 64, 32, 16, 8};

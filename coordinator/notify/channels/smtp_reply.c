@@ -34,9 +34,10 @@ bool smtp_reply_read_refusal(const char *line, size_t n, char out[CHANNEL_WHY_SI
 #define ANYWHERE  (AT(SMTP_SESSION) | AT(SMTP_RECIPIENT) | AT(SMTP_CONTENT))
 
 /*
- * The permanent errors that are known to concern one mail or one recipient. The first row with a part of the reply applies. A full or
- * disabled mailbox (5.2.2, 5.2.1) is not among them: RFC 3463 calls it transient, and after the content Microsoft 365 means the sender's.
- * Neither is spam, because providers block whole accounts with that word.
+ * The permanent errors that are known to concern one mail or one recipient. The first row with a
+ * part of the reply applies. A full or disabled mailbox (5.2.2, 5.2.1) is not among them: RFC 3463
+ * calls it transient, and after the content Microsoft 365 means the sender's. Neither is spam,
+ * because providers block whole accounts with that word.
  */
 static const struct {
 	const char *part;
@@ -47,7 +48,8 @@ static const struct {
 	{" 5.2.3 ", ANYWHERE, DELIVERY_DEAD},                     /* the same, for a mailbox */
 	{"message is too long", AT(SMTP_CONTENT), DELIVERY_DEAD}, /* Amazon SES */
 	{" 5.6.0 ", AT(SMTP_CONTENT), DELIVERY_DEAD},             /* the content is malformed */
-	/* Postfix and Exim reject a sender only after RCPT, with the same wording as for a recipient. */
+	/* Postfix and Exim reject a sender only after RCPT, with the same wording as for a
+	 * recipient. */
 	{"sender ", AT(SMTP_RECIPIENT), DELIVERY_DENIED},
 	{" 5.1.1 ", AT(SMTP_RECIPIENT), DELIVERY_DEAD},  /* the mailbox does not exist */
 	{" 5.1.2 ", AT(SMTP_RECIPIENT), DELIVERY_DEAD},  /* its domain does not exist */
@@ -62,10 +64,12 @@ static const struct {
 	{"mailbox unavailable", AT(SMTP_RECIPIENT), DELIVERY_DEAD},
 };
 
-/* Providers reject an account at any stage, and with changing wording. So a permanent error is attributed to the account unless it is in `known`. */
+/* Providers reject an account at any stage, and with changing wording. So a permanent error is
+ * attributed to the account unless it is in `known`. */
 enum delivery_outcome smtp_reply_classify(enum smtp_stage stage, const char *reply)
 {
-	/* Microsoft 365 has too many connections of this mailbox, which other programs may use, too. */
+	/* Microsoft 365 has too many connections of this mailbox, which other programs may use,
+	 * too. */
 	if (strncmp(reply, "432 4.3.2", 9) == 0)
 		return DELIVERY_BUSY;
 	if (reply[0] != '5')

@@ -24,8 +24,9 @@ const char *const submission_auth_names[] = {
 	"auto", "plain", "login", "cram-md5", "digest-md5", "ntlm", "gssapi", NULL};
 
 /*
- * libcurl tries one mechanism, and prefers those that often fail with a plain account, such as GSSAPI at Exchange Server. So
- * `auto` permits the next group only if the server offers none of the group before. Each list ends with NULL.
+ * libcurl tries one mechanism, and prefers those that often fail with a plain account, such as
+ * GSSAPI at Exchange Server. So `auto` permits the next group only if the server offers none of the
+ * group before. Each list ends with NULL.
  */
 #define GROUPS_MAX 4
 #define AUTH_USUAL "AUTH=PLAIN;AUTH=LOGIN", "AUTH=CRAM-MD5;AUTH=DIGEST-MD5", "AUTH=NTLM"
@@ -39,7 +40,8 @@ static const char *const mechanisms[][GROUPS_MAX + 1] = {[AUTH_AUTO] = {AUTH_USU
 static const char *const mechanisms_without_ticket[] = {AUTH_USUAL, NULL};
 static const char *const mechanisms_for_token[] = {"AUTH=XOAUTH2", NULL};
 
-/* Whether the loaded libcurl has the mechanisms of GROUP. NTLM is optional since 8.20, and due to be removed. */
+/* Whether the loaded libcurl has the mechanisms of GROUP. NTLM is optional since 8.20, and due to
+ * be removed. */
 static bool is_available(const char *group)
 {
 	int features = curl_version_info(CURLVERSION_NOW)->features;
@@ -100,7 +102,8 @@ static bool is_command(const char *data, size_t n, const char *command)
 	return n >= strlen(command) && memcmp(data, command, strlen(command)) == 0;
 }
 
-/* libcurl reports no status for each recipient, so its commands are traced to see what a response belongs to. */
+/* libcurl reports no status for each recipient, so its commands are traced to see what a response
+ * belongs to. */
 static int on_trace(CURL *easy UNUSED, curl_infotype type, char *data, size_t n, void *arg)
 {
 	struct smtp_session *d = arg;
@@ -116,7 +119,8 @@ static int on_trace(CURL *easy UNUSED, curl_infotype type, char *data, size_t n,
 	return 0;
 }
 
-/* Records the status for each recipient, and the last error reply for people: "550 5.1.1 no such user". */
+/* Records the status for each recipient, and the last error reply for people: "550 5.1.1 no such
+ * user". */
 static size_t on_answer(char *line, size_t one, size_t n, void *arg)
 {
 	struct smtp_session *d = arg;
@@ -239,7 +243,8 @@ static void session_free(struct smtp_session *d)
 	free(d);
 }
 
-/* Updates the state of each recipient. Returns how many of them the server has rejected in this session. */
+/* Updates the state of each recipient. Returns how many of them the server has rejected in this
+ * session. */
 static size_t update_recipients(const struct smtp_session *d)
 {
 	struct recipients *r = d->recipients;
@@ -258,7 +263,8 @@ static size_t update_recipients(const struct smtp_session *d)
 	return refused;
 }
 
-/* A connection that was lost after the final dot is tried again, although the server may have the mail: the Message-ID is the same. */
+/* A connection that was lost after the final dot is tried again, although the server may have the
+ * mail: the Message-ID is the same. */
 static enum delivery_outcome classify_session(const struct smtp_session *d)
 {
 	size_t asked = recipients_count(d->recipients, RECIPIENT_WAITING),
@@ -387,7 +393,8 @@ static bool permits(void *policy, const struct sockaddr *address)
 	return channel_may_contact(policy, address);
 }
 
-/* The thread has copies of the rules, because the coordinator may read its configuration again meanwhile. */
+/* The thread has copies of the rules, because the coordinator may read its configuration again
+ * meanwhile. */
 static void set_egress_rules(struct smtp_session *d, const struct submission *s)
 {
 	d->filtered = true;

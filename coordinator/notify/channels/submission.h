@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Submits one mail over SMTP, in a thread of its own: at the end of a connection libcurl waits for the server's response to
- * QUIT, and the loop must not wait.
+ * Submits one mail over SMTP, in a thread of its own: at the end of a connection libcurl waits for
+ * the server's response to QUIT, and the loop must not wait.
  */
 #ifndef QUORATE_NOTIFY_SUBMISSION_H
 #define QUORATE_NOTIFY_SUBMISSION_H
@@ -31,8 +31,8 @@ struct submission {
 	const char *token;   /* for XOAUTH2, instead of the password; NULL: there is none */
 	const char *ca_file; /* NULL: the system's CAs */
 	const char *from;
-	struct recipients
-		*to; /* the mail goes to those that wait; borrowed, and updated at the end */
+	/* The mail goes to those that wait; borrowed, and updated at the end. */
+	struct recipients *to;
 	const char *mail;
 	int64_t timeout_ms; /* until the server is ready to accept the mail */
 	/* See channel_tools; copied. With a policy, errors omit the server's reply text. */

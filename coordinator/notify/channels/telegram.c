@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Telegram, method sendMessage of the Bot API (core.telegram.org/bots/api). The bot's token is a part of the URL, so no error
- * contains the URL. Messages have no parse_mode, and so no markup.
+ * Telegram, method sendMessage of the Bot API (core.telegram.org/bots/api). The bot's token is a
+ * part of the URL, so no error contains the URL. Messages have no parse_mode, and so no markup.
  */
 #include "coordinator/notify/channels/telegram.h"
 
@@ -81,7 +81,8 @@ static const struct schema options_schema = {.name = "telegram",
 #define NEW_ID    "the chat has a new id; set to: \"%lld\""
 #define NO_TOPIC  "the chat has no open topic with the id in 'topic'"
 
-/* Telegram documents no descriptions, and errors never repeat a response. These are parts of those that its server has. */
+/* Telegram documents no descriptions, and errors never repeat a response. These are parts of those
+ * that its server has. */
 static const struct {
 	const char *part;
 	enum delivery_outcome outcome;
@@ -104,7 +105,8 @@ static int64_t new_id_in(const json_t *body)
 	return value_int(json_object_get(body, "parameters"), "migrate_to_chat_id", 0);
 }
 
-/* Telegram has the status 400 for a wrong message and for a wrong chat. Only the description tells them apart. */
+/* Telegram has the status 400 for a wrong message and for a wrong chat. Only the description tells
+ * them apart. */
 static void classify_telegram_rejection(
 	const struct post_response *response, const json_t *body, struct delivery_result *out)
 {
@@ -142,13 +144,15 @@ void telegram_classify(const struct post_response *response, struct delivery_res
 
 /* ---- a channel */
 
-/* Deliveries go on when the configuration changes, so they share this struct. The last user frees it. */
+/* Deliveries go on when the configuration changes, so they share this struct. The last user frees
+ * it. */
 struct telegram {
 	int refs;
 	const struct telegram_options *options; /* borrowed until close; deliveries do not use it */
 	struct curl_loop *curl;
 	char *url; /* SECRET */
-	/* Replaces `to`; 0: the chat has not moved. It is not stored, because Telegram names it again after a restart. */
+	/* Replaces `to`; 0: the chat has not moved. It is not stored, because Telegram names it
+	 * again after a restart. */
 	int64_t new_id;
 };
 

@@ -79,7 +79,8 @@ bool twilio_verify(const char *token, const char *url, const json_t *form, const
 static void add_say(struct buf *out, const struct twilio_speech *speech, const char *text)
 {
 	char *cut = utf8_clean(text, strlen(text), SAY_MAX_BYTES);
-	/* The default voice has no Japanese, and a voice that does not fit the language can make <Say> fail. */
+	/* The default voice has no Japanese, and a voice that does not fit the language can make
+	 * <Say> fail. */
 	const char *voice = strcmp(speech->language, "ja-JP") == 0 ? " voice=\"Polly.Mizuki\"" : "";
 	ensure(buf_printf(out, "<Say language=\"%s\"%s>", speech->language, voice) == 0);
 	ensure(html_escape(out, cut, 0) == 0);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Twilio's voice callbacks and the responses to them (twilio.com/docs: "Webhooks security", "TwiML"). */
+/* Twilio's voice callbacks and the responses to them (twilio.com/docs: "Webhooks security",
+ * "TwiML"). */
 #ifndef QUORATE_NOTIFY_TWILIO_H
 #define QUORATE_NOTIFY_TWILIO_H
 
@@ -7,8 +8,8 @@
 #include <stdbool.h>
 
 /*
- * Whether SIGNATURE is that of a request to URL with the fields of FORM, by an account with TOKEN. Twilio signs the URL with
- * its port or without it.
+ * Whether SIGNATURE is that of a request to URL with the fields of FORM, by an account with TOKEN.
+ * Twilio signs the URL with its port or without it.
  */
 bool twilio_verify(const char *token, const char *url, const json_t *form, const char *signature);
 

@@ -6,7 +6,8 @@
 #define TWILIO_API_URL         "https://api.twilio.com/2010-04-01"
 #define TWILIO_TOKEN_MAX_BYTES 128
 
-/* Rules for fields: a telephone number in the form of E.164, a list of them, and the SID of an account. */
+/* Rules for fields: a telephone number in the form of E.164, a list of them, and the SID of an
+ * account. */
 int twilio_check_number(const void *value, const char **why);
 int twilio_check_numbers(const void *value, const char **why);
 int twilio_check_account(const void *value, const char **why);

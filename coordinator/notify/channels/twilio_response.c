@@ -9,8 +9,11 @@
 
 #define ERROR_MAX 999999
 
-/* Twilio has hundreds of codes, and adds new ones. So only those that are known to be final are listed. An unreachable
- * or unknown handset (30003, 30005) is not among them, since it may only be switched off. */
+/*
+ * Twilio has hundreds of codes, and adds new ones. So only those that are known to be final are
+ * listed. An unreachable or unknown handset (30003, 30005) is not among them, since it may only be
+ * switched off.
+ */
 static const int errors_of_message[] = {
 	21211, /* the number is invalid */
 	21214, /* the number cannot be reached */
@@ -33,7 +36,8 @@ enum delivery_outcome twilio_outcome_of(int error)
 	return DELIVERY_DENIED;
 }
 
-/* Not every carrier says that it has filtered a text: 30004 is "blocked", and 30008 "unknown error". */
+/* Not every carrier says that it has filtered a text: 30004 is "blocked", and 30008 "unknown
+ * error". */
 bool twilio_may_be_filter(int error)
 {
 	return error == 30004 || error == 30007 || error == 30008;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* What the responses of Twilio's API mean, for calls and SMS (twilio.com/docs, "Messages resource" and api/errors). */
+/* What the responses of Twilio's API mean, for calls and SMS (twilio.com/docs, "Messages resource"
+ * and api/errors). */
 #ifndef QUORATE_NOTIFY_TWILIO_RESPONSE_H
 #define QUORATE_NOTIFY_TWILIO_RESPONSE_H
 
@@ -7,12 +8,13 @@
 
 #define TWILIO_SID_BYTES 34
 
-/* DELIVERY_DEAD if Twilio's ERROR concerns the recipient or the text, and otherwise DELIVERY_DENIED. */
+/* DELIVERY_DEAD if Twilio's ERROR concerns the recipient or the text, and otherwise
+ * DELIVERY_DENIED. */
 enum delivery_outcome twilio_outcome_of(int error);
 /* Whether a carrier that blocks links can be the cause of ERROR. */
 bool twilio_may_be_filter(int error);
-/* Classifies the response to a request for a call or an SMS. REFUSAL begins the explanation of the status 400. Returns Twilio's
- * error code; 0: there is none. */
+/* Classifies the response to a request for a call or an SMS. REFUSAL begins the explanation of the
+ * status 400. Returns Twilio's error code; 0: there is none. */
 int twilio_classify(
 	const struct post_response *response, const char *refusal, struct delivery_result *out);
 

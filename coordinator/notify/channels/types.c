@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The table of the channel types, in the order in which the documentation names them. A row stands for NAME_channel. */
+/* The table of the channel types, in the order in which the documentation names them. A row stands
+ * for NAME_channel. */
 #include "coordinator/notify/channel.h"
 
 // clang-format off

@@ -25,7 +25,8 @@ static bool lists_critical(const struct notification *b)
 
 enum urgency urgency_of(const struct notification *b)
 {
-	/* Phones override Do Not Disturb for each priority, so only that of a wake-up shows whether one would ring. */
+	/* Phones override Do Not Disturb for each priority, so only that of a wake-up shows whether
+	 * one would ring. */
 	if (b->event.type == EVENT_TEST)
 		return member_is_true(b->event.data, "quiet") ? URGENCY_OVER : URGENCY_CRITICAL;
 	if (member_is_true(b->message, URGENCY_PLANNED_MEMBER))

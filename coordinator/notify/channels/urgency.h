@@ -12,7 +12,8 @@ enum urgency {
 	URGENCY_CRITICAL, /* loud on every channel */
 };
 
-/* With wake_after, the planner alone decides. Without it even warnings wake, so the highest severity in the message counts too. */
+/* With wake_after, the planner alone decides. Without it even warnings wake, so the highest
+ * severity in the message counts too. */
 enum urgency urgency_of(const struct notification *notification);
 
 #endif

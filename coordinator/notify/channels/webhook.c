@@ -124,7 +124,8 @@ void webhook_classify(const struct post_response *response, struct delivery_resu
 		out->outcome = DELIVERY_GONE;
 }
 
-/* github.com/caronc/apprise-api, "API Response Codes". Other programs with such a path mean success by 204. */
+/* github.com/caronc/apprise-api, "API Response Codes". Other programs with such a path mean success
+ * by 204. */
 static void classify_apprise(const struct post_response *response, struct delivery_result *out)
 {
 	webhook_classify(response, out);
@@ -143,7 +144,8 @@ static bool has_several_services(const char *response)
 	return entry && strtol(entry + strlen("Notifying "), NULL, 10) > 1;
 }
 
-/* A server whose LOG_LEVEL is above INFO omits that entry unless it gets this header, which its own web page sends too. */
+/* A server whose LOG_LEVEL is above INFO omits that entry unless it gets this header, which its own
+ * web page sends too. */
 static struct curl_slist *request_apprise_log(struct curl_slist *headers, const struct pairs *own)
 {
 	static const char name[] = "X-Apprise-Log-Level";
@@ -189,7 +191,8 @@ static struct curl_slist *make_headers(
 	return out;
 }
 
-/* The body of M, which may be the operator's own, and its type in *HEADERS. NULL: the format cannot represent M. */
+/* The body of M, which may be the operator's own, and its type in *HEADERS. NULL: the format cannot
+ * represent M. */
 static char *make_body(const struct webhook_options *options, const struct outgoing *m,
 	struct curl_slist **headers)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The digest lists only as many alerts as fit, since receivers expect less than 20 kB. It counts all of them, and its link leads
- * to the whole list.
+ * The digest lists only as many alerts as fit, since receivers expect less than 20 kB. It counts
+ * all of them, and its link leads to the whole list.
  */
 #include "coordinator/notify/digest/digest.h"
 
@@ -32,7 +32,8 @@
 
 /* ---- the facts of one message */
 
-/* The newest of the former identities of ALERT shows whether it has returned to the severity of its opening. */
+/* The newest of the former identities of ALERT shows whether it has returned to the severity of its
+ * opening. */
 static bool was_milder(const struct alert *alert)
 {
 	json_t *former = json_block_load(&alert->superseded);
@@ -170,8 +171,8 @@ static int by_weight(const void *a, const void *b)
 	return (x->number > y->number) - (x->number < y->number);
 }
 
-/* {"opened": {"alerts": 312, "down": 312, "critical": 290}, …} without the groups that are empty. "worse" is a part of
- * "changed", which templates may use. */
+/* {"opened": {"alerts": 312, "down": 312, "critical": 290}, …} without the groups that are empty.
+ * "worse" is a part of "changed", which templates may use. */
 static json_t *count_groups(const struct digest_item *items, size_t n)
 {
 	json_int_t all[GROUP_COUNT] = {0}, down[GROUP_COUNT] = {0}, critical[GROUP_COUNT] = {0};
@@ -291,7 +292,8 @@ static json_t *make_entry(
 	return entry;
 }
 
-/* Lists those of the N alerts that have the first places, in the order of ITEMS. Only these are read. Returns the number of organizations. */
+/* Lists those of the N alerts that have the first places, in the order of ITEMS. Only these are
+ * read. Returns the number of organizations. */
 static size_t list_alerts(struct lists *l, const struct digest_item *items, size_t n)
 {
 	struct listing_place *places = mem_array(n + 1, sizeof(*places));
@@ -331,7 +333,8 @@ static void list_notices(struct lists *l, const struct digest_item *items, size_
 	}
 }
 
-/* The URL of the list of all alerts of the digest ID, derived from the URL of one: ".../alerts/K7F-2QX". */
+/* The URL of the list of all alerts of the digest ID, derived from the URL of one:
+ * ".../alerts/K7F-2QX". */
 static json_t *list_url(const char *url, const char *id)
 {
 	const char *slash = url ? strrchr(url, '/') : NULL;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Makes one message out of many, for channels that people read. Each alert is named once, with its newest state, however many
- * messages there are about it. All functions are pure.
+ * Makes one message out of many, for channels that people read. Each alert is named once, with its
+ * newest state, however many messages there are about it. All functions are pure.
  */
 #ifndef QUORATE_NOTIFY_DIGEST_H
 #define QUORATE_NOTIFY_DIGEST_H
@@ -43,13 +43,15 @@ struct digest_facts {
 void digest_facts_read(const struct alert_event *message, struct digest_facts *out);
 void digest_facts_clear(struct digest_facts *facts);
 
-/* An alert, with the first and the newest of its messages in the digest; or a notice. All is borrowed. */
+/* An alert, with the first and the newest of its messages in the digest; or a notice. All is
+ * borrowed. */
 struct digest_item {
 	const struct digest_facts *first, *last;
 	const char *body; /* the text of the newest message */
 	bool wakes;       /* the recipient is woken for it */
 	int64_t number;   /* items of the same weight are listed in this order */
-	bool wakes_as_outage; /* with wake_after, an outage that wakes counts as down whatever its kind */
+	/* With wake_after, an outage that wakes counts as down whatever its kind. */
+	bool wakes_as_outage;
 };
 
 struct digest_frame {
@@ -59,8 +61,11 @@ struct digest_frame {
 	bool (*stands_out)(void *arg, const struct common_trait *trait);
 	void *arg;
 };
-/* The text of the digest, a message of the type EVENT_DIGEST; the caller frees it. The items are put into the order in which the
- * digest has them: new alerts first, and the most severe of these first. */
+/*
+ * The text of the digest, a message of the type EVENT_DIGEST; the caller frees it. The items are
+ * put into the order in which the digest has them: new alerts first, and the most severe of these
+ * first.
+ */
 char *digest_compose(struct digest_item *items, size_t n, const struct digest_frame *frame);
 
 #endif

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Decides which alerts a digest lists if it has no room for all: one of each organization, then one of each reason and of each cause
- * within an organization, then the others. So a large outage hides no small one. Pure.
+ * Decides which alerts a digest lists if it has no room for all: one of each organization, then one
+ * of each reason and of each cause within an organization, then the others. So a large outage hides
+ * no small one. Pure.
  */
 #ifndef QUORATE_NOTIFY_LISTING_H
 #define QUORATE_NOTIFY_LISTING_H
@@ -18,9 +19,11 @@ struct listing_place {
 	size_t first_of[LISTING_SETS];
 };
 
-/* Sets `first_of` in the N PLACES, which are ordered by their index, and sorts them. Returns the number of organizations. */
+/* Sets `first_of` in the N PLACES, which are ordered by their index, and sorts them. Returns the
+ * number of organizations. */
 size_t listing_sort(struct listing_place *places, size_t n);
-/* {"organization": 59, "reason": 59, "cause": 12} without the zeros; a new reference. NULL: all are zero. */
+/* {"organization": 59, "reason": 59, "cause": 12} without the zeros; a new reference. NULL: all are
+ * zero. */
 json_t *listing_encode(const struct listing_place *place);
 
 #endif

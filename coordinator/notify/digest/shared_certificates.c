@@ -42,7 +42,8 @@ json_t *shared_certificates_pick(const json_t *alert)
 	return certificate ? json_pick(certificate, members) : NULL;
 }
 
-/* Appends the certificates of the N SORTED items that are UNCONFIRMED, or are not. Returns the number without room. */
+/* Appends the certificates of the N SORTED items that are UNCONFIRMED, or are not. Returns the
+ * number without room. */
 static size_t append(json_t *list, const struct digest_item *sorted, size_t n, bool unconfirmed)
 {
 	size_t more = 0;

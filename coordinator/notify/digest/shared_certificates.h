@@ -8,8 +8,9 @@
 #define SHARED_CERTIFICATES_MAX 5
 
 /*
- * Sets the members "certificates" and "more_certificates" of DATA, if one of the N ITEMS has a certificate. The list has those
- * that expire first, confirmed ones before the others: [{"certificate": {…}, "alerts": 10}, …].
+ * Sets the members "certificates" and "more_certificates" of DATA, if one of the N ITEMS has a
+ * certificate. The list has those that expire first, confirmed ones before the others:
+ * [{"certificate": {…}, "alerts": 10}, …].
  */
 void shared_certificates_add(json_t *data, const struct digest_item *items, size_t n);
 /* What a digest has of the certificate of ALERT, a document; a new reference. NULL: it has none. */

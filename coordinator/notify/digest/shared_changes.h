@@ -6,8 +6,9 @@
 #include "coordinator/notify/digest/digest.h"
 
 /*
- * Adds the member "changes" to DATA, if two of the N new alerts in ITEMS share a change, or if there
- * is only one alert. It has the two most frequent changes, each with its number of "alerts" "of" N.
+ * Adds the member "changes" to DATA, if two of the N new alerts in ITEMS share a change, or if
+ * there is only one alert. It has the two most frequent changes, each with its number of "alerts"
+ * "of" N.
  */
 void shared_changes_add(json_t *data, const struct digest_item *items, size_t n);
 

@@ -21,7 +21,8 @@ const char *const trait_names[] = {
 
 /* ---- addresses */
 
-/* The network of ADDRESS: its first 24 bits, or of IPv6 48. The caller frees it; NULL: ADDRESS is none. */
+/* The network of ADDRESS: its first 24 bits, or of IPv6 48. The caller frees it; NULL: ADDRESS is
+ * none. */
 static char *network_of(const char *address)
 {
 	unsigned char raw[16];
@@ -60,7 +61,8 @@ static bool supports_alert(const json_t *vote, const char *kind)
 	       json_object_get(json_object_get(vote, "crossed"), kind);
 }
 
-/* The region that alone votes for an alert of KIND; NULL: several do, or there is no other region. */
+/* The region that alone votes for an alert of KIND; NULL: several do, or there is no other
+ * region. */
 static const char *lone_region(const json_t *votes, const char *kind)
 {
 	const char *seen = NULL;
@@ -133,8 +135,8 @@ static const char *part_of(const struct traits *t, enum trait trait, int labels)
 	return text && labels > 0 ? last_labels(text, labels) : text;
 }
 
-/* Finds the text that more than half of the alerts have, if there is one: each other text takes one vote from it (Boyer and
- * Moore). Then its votes are counted. */
+/* Finds the text that more than half of the alerts have, if there is one: each other text takes one
+ * vote from it (Boyer and Moore). Then its votes are counted. */
 static struct common_trait find_majority(
 	const struct traits *const *all, size_t n, enum trait trait, int labels)
 {

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #define RICE_DIGITS_MAX 40
-#define RICE_ONES_MAX                                                                              \
-	20 /* a larger quotient is written as this many ones, followed by the number in the gamma code */
+/* A larger quotient is written as this many ones, followed by the number in the gamma code. */
+#define RICE_ONES_MAX 20
 
 static int log2_of(uint64_t n)
 {
@@ -43,7 +43,8 @@ static bool read_bit(struct bits_in *in)
 	return bit;
 }
 
-/* Reads COUNT bits, at most 62, and appends them to N. -1: the input has fewer, or the number overflows. */
+/* Reads COUNT bits, at most 62, and appends them to N. -1: the input has fewer, or the number
+ * overflows. */
 static int64_t read_bits(struct bits_in *in, int64_t n, size_t count)
 {
 	if (in->end - in->at < count || n > INT64_MAX >> count)
@@ -121,7 +122,8 @@ int bits_rice_digits(const uint64_t *number, size_t n, size_t *cost)
 	int best = n > 0 ? (int)(all_digits / n) : 0;
 	best = best < RICE_DIGITS_MAX ? best : RICE_DIGITS_MAX;
 	*cost = rice_bits(number, n, best);
-	/* The best parameter is near the average length of the numbers, and the size grows to both sides of it. */
+	/* The best parameter is near the average length of the numbers, and the size grows to both
+	 * sides of it. */
 	for (int step = -1; step <= 1; step += 2)
 		for (size_t bits; best + step >= 0 && best + step <= RICE_DIGITS_MAX &&
 				  (bits = rice_bits(number, n, best + step)) < *cost;

@@ -20,11 +20,12 @@ struct bits_in {
 	size_t at, end; /* in bits */
 };
 
-/* Elias's gamma code: as many zeros as N, which is at least 1, has binary digits after the first one, and then its digits. */
+/* Elias's gamma code: as many zeros as N, which is at least 1, has binary digits after the first
+ * one, and then its digits. */
 void bits_put_gamma(struct bits_out *out, uint64_t n);
 /*
- * Reads a gamma code. 0: only the zero padding of the last byte is left; -1: the number is truncated or too
- * large.
+ * Reads a gamma code. 0: only the zero padding of the last byte is left; -1: the number is
+ * truncated or too large.
  */
 int64_t bits_read_gamma(struct bits_in *in);
 
@@ -32,7 +33,8 @@ int64_t bits_read_gamma(struct bits_in *in);
 void bits_put_rice(struct bits_out *out, uint64_t n, int digits);
 /* Reads a Rice code. -1: the number is truncated or too large. */
 int64_t bits_read_rice(struct bits_in *in, int digits);
-/* Returns a Rice parameter (0 … 40) that encodes the N numbers in few bits, and that size in *COST. */
+/* Returns a Rice parameter (0 … 40) that encodes the N numbers in few bits, and that size in
+ * *COST. */
 int bits_rice_digits(const uint64_t *number, size_t n, size_t *cost);
 
 #endif

@@ -289,7 +289,8 @@ static int read_group(
 
 	if (rc == -1 || n > RESULTS_MAX || n * columns > TEXT_MAX_BYTES)
 		return -1;
-	/* Results differ in some column, which takes at least a bit for each. Without this test a damaged count invents results. */
+	/* Results differ in some column, which takes at least a bit for each. Without this test a
+	 * damaged count invents results. */
 	if (n > in->end - in->at)
 		return -1;
 	int64_t *values = mem_array(n * columns, sizeof(*values));

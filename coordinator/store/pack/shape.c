@@ -55,7 +55,8 @@ static bool is_digit(char c)
 	return c >= '0' && c <= '9';
 }
 
-/* Extracts the digits at the start of TEXT into OUT, writes their mark at *TO, and advances that. Returns the number of digits. */
+/* Extracts the digits at the start of TEXT into OUT, writes their mark at *TO, and advances that.
+ * Returns the number of digits. */
 static size_t divide_digits(const char *text, char **to, struct numbers *out)
 {
 	bool zeros = text[0] == '0' && is_digit(text[1]);
@@ -89,8 +90,8 @@ void shape_divide(const struct packed_result *r, struct buf *shape, struct numbe
 	       sequence_bytes = (size_t)snprintf(sequence, sizeof(sequence),
 		       "\"sequence\":%" PRId64 ",", r->member[PACKED_SEQUENCE]);
 	const char *sequence_at = strstr(at, sequence);
-	char *to =
-		shape->data; /* a shape is never longer than the document, whose copy it overwrites */
+	/* A shape is never longer than the document, whose copy it overwrites. */
+	char *to = shape->data;
 	while (*at) {
 		if (at == sequence_at) {
 			*to++ = MARK_SEQUENCE;

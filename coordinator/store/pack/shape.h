@@ -16,7 +16,8 @@ struct numbers {
 
 /* Writes the shape of the document of R into SHAPE, which is empty, and its numbers into OUT. */
 void shape_divide(const struct packed_result *r, struct buf *shape, struct numbers *out);
-/* Writes the document of R, which has SHAPE and the N numbers in ITEM, into DOCUMENT. -1: they do not fit together. */
+/* Writes the document of R, which has SHAPE and the N numbers in ITEM, into DOCUMENT. -1: they do
+ * not fit together. */
 MUST_CHECK int shape_unite(const struct packed_result *r, const char *shape, const uint64_t *item,
 	size_t n, struct buf *document);
 /* Whether shape_unite() succeeds with any values of the numbers, in a buffer of LIMIT_BYTES. */

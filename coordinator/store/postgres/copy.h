@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Rows in the binary format of PostgreSQL's COPY: a length before each column, and the most significant byte first. */
+/* Rows in the binary format of PostgreSQL's COPY: a length before each column, and the most
+ * significant byte first. */
 #ifndef QUORATE_STORE_POSTGRES_COPY_H
 #define QUORATE_STORE_POSTGRES_COPY_H
 
@@ -10,8 +11,8 @@
 /* B begins empty, and has no limit. */
 void copy_begin(struct buf *b);
 void copy_row(struct buf *b, int n_columns);
-void copy_int(
-	struct buf *b, int64_t value, size_t size_bytes); /* of 1 (boolean), 2, 4 or 8 bytes */
+/* Of 1 (boolean), 2, 4 or 8 bytes. */
+void copy_int(struct buf *b, int64_t value, size_t size_bytes);
 void copy_bytes(struct buf *b, const void *bytes, size_t size_bytes);
 /* Each byte that is not UTF-8 becomes a question mark. */
 void copy_text(struct buf *b, const char *text, size_t size_bytes);

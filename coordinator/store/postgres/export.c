@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Moves a store from PostgreSQL back to SQLite. The tables of state are those of import.c, read in the other direction. */
+/* Moves a store from PostgreSQL back to SQLite. The tables of state are those of import.c, read in
+ * the other direction. */
 #include "coordinator/store/postgres/import.h"
 
 #include "coordinator/store/postgres/results.h"
@@ -15,7 +16,8 @@
 #define COLUMNS_MAX 16
 
 // clang-format off
-/* TO is a whole statement here; NULL: the rows are packs. Packs contain the numbers of sources, so these keep their numbers, and come before the monitors. */
+/* TO is a whole statement here; NULL: the rows are packs. Packs contain the numbers of sources, so
+ * these keep their numbers, and come before the monitors. */
 static const struct move_table results_tables[] = {
 	{NULL, QUEUE_STATE, "SELECT max(beat_wall_s) FROM node", "UPDATE beat SET wall_s = ?", "8"},
 	{NULL, QUEUE_RESULTS, "SELECT id, uuid_send(probe) || uuid_send(boot) FROM source", "INSERT INTO ident VALUES(?, ?)", "8b"},
@@ -116,7 +118,8 @@ static int check_used(struct pg_session *s, char why[WHY_SIZE])
 	return used ? 0 : -1;
 }
 
-/* The session of the state writer holds the lock that excludes coordinators, so nothing changes meanwhile. */
+/* The session of the state writer holds the lock that excludes coordinators, so nothing changes
+ * meanwhile. */
 int postgres_export(const struct store_place *from, const char *folder, import_fn report, void *arg,
 	char why[WHY_SIZE])
 {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The history of a monitor: its roll-ups and the results that are not rolled up yet, read from one snapshot. */
+/* The history of a monitor: its roll-ups and the results that are not rolled up yet, read from one
+ * snapshot. */
 #include "coordinator/store/history_steps.h"
 #include "coordinator/store/postgres/results.h"
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The tables of both databases have nearly the same columns, so each table is described by one entry: the query that reads it, and its destination. */
+/* The tables of both databases have nearly the same columns, so each table is described by one
+ * entry: the query that reads it, and its destination. */
 #include "coordinator/store/postgres/import.h"
 
 #include "coordinator/store/min_version.h"
@@ -171,7 +172,8 @@ static bool import_beat(void *import, const struct export_value *beat)
 		       im->why) == PG_DONE;
 }
 
-/* The first start on SQLite raises user_version to that of 0.3.0, so only a higher one says something about the documents. */
+/* The first start on SQLite raises user_version to that of 0.3.0, so only a higher one says
+ * something about the documents. */
 static bool import_version(void *import, const struct export_value *version)
 {
 	const struct import *im = import;

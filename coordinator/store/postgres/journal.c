@@ -54,7 +54,8 @@ void journal_settle(struct journal *j, struct journal_point now)
 		entry_free(e);
 		return;
 	}
-	/* The newest transaction stays whatever its size, so that each loss leaves one to write again. */
+	/* The newest transaction stays whatever its size, so that each loss leaves one to write
+	 * again. */
 	while (j->entries && j->size_bytes + e->size_bytes > j->limit_bytes)
 		drop_oldest(j);
 	DL_APPEND(j->entries, e);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The newest transactions of the state writer, kept in memory after their commit. A database that went backwards, as a promoted
- * asynchronous standby does, gets them again (write.c). The journal does no I/O, and belongs to the state writer's thread.
+ * The newest transactions of the state writer, kept in memory after their commit. A database that
+ * went backwards, as a promoted asynchronous standby does, gets them again (write.c). The journal
+ * does no I/O, and belongs to the state writer's thread.
  */
 #ifndef QUORATE_STORE_POSTGRES_JOURNAL_H
 #define QUORATE_STORE_POSTGRES_JOURNAL_H
@@ -10,7 +11,8 @@
 
 #define JOURNAL_BYTES ((size_t)32 << 20)
 
-/* A point in the history of the database: the number of a transaction, and that of the newest event after it. */
+/* A point in the history of the database: the number of a transaction, and that of the newest event
+ * after it. */
 struct journal_point {
 	int64_t attempt, last_event;
 };
@@ -30,12 +32,15 @@ struct journal {
 	size_t size_bytes, limit_bytes;
 };
 
-/* Notes that the transaction ATTEMPT is being sent, with those batches of the list FIRST that TAKES_PART accepts. */
+/* Notes that the transaction ATTEMPT is being sent, with those batches of the list FIRST that
+ * TAKES_PART accepts. */
 void journal_send(struct journal *j, int64_t attempt, const struct store_batch *first,
 	bool (*takes_part)(const struct store_batch *b));
-/* Records that the database is at NOW. The sent transaction is kept if NOW shows it as committed, and is dropped otherwise. */
+/* Records that the database is at NOW. The sent transaction is kept if NOW shows it as committed,
+ * and is dropped otherwise. */
 void journal_settle(struct journal *j, struct journal_point now);
-/* The oldest transaction after ATTEMPT that the journal still has; NULL: there is none. Borrowed. */
+/* The oldest transaction after ATTEMPT that the journal still has; NULL: there is none.
+ * Borrowed. */
 struct journal_entry *journal_after(const struct journal *j, int64_t attempt);
 void journal_clear(struct journal *j);
 

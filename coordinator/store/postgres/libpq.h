@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The client library of PostgreSQL, which is loaded when the first store on PostgreSQL is opened. A coordinator on SQLite
- * neither needs nor loads it. Its functions are called as libpq.PQfinish(…).
+ * The client library of PostgreSQL, which is loaded when the first store on PostgreSQL is opened. A
+ * coordinator on SQLite neither needs nor loads it. Its functions are called as libpq.PQfinish(…).
  */
 #ifndef QUORATE_STORE_LIBPQ_H
 #define QUORATE_STORE_LIBPQ_H
@@ -55,7 +55,8 @@ struct libpq {
 };
 extern struct libpq libpq;
 
-/* Loads the library, unless it is loaded. -1 and WHY: it is missing or too old. For the thread that opens stores. */
+/* Loads the library, unless it is loaded. -1 and WHY: it is missing or too old. For the thread that
+ * opens stores. */
 MUST_CHECK int libpq_load(char *why, size_t why_bytes);
 
 #endif

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Which coordinator may write. The session of the state writer holds an advisory lock, which the server releases when this session ends.
+ * Which coordinator may write. The session of the state writer holds an advisory lock, which the
+ * server releases when this session ends.
  *
- * A coordinator that uses the database alone has the lock 0: so a second one cannot start on the same database, and one that was cut off learns
- * when it returns whether another one has taken over. Coordinators that share the database hold this lock together (runs.c), and each has one
- * of its own, only to learn when an earlier session of its own has ended.
+ * A coordinator that uses the database alone has the lock 0: so a second one cannot start on the
+ * same database, and one that was cut off learns when it returns whether another one has taken
+ * over. Coordinators that share the database hold this lock together (runs.c), and each has one of
+ * its own, only to learn when an earlier session of its own has ended.
  */
 #include "coordinator/store/postgres/postgres.h"
 
@@ -35,7 +37,8 @@ static void read_holder(void *holder, const PGresult *row)
 	snprintf(h->name, sizeof(h->name), "%s", name ? name : "a session that is not known");
 }
 
-/* Tries to take the lock. If an earlier session of this run has it, that one is ended: nobody waits for its responses any more. */
+/* Tries to take the lock. If an earlier session of this run has it, that one is ended: nobody waits
+ * for its responses any more. */
 static int try_lock(struct postgres_store *s, struct holder *out, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
@@ -93,7 +96,8 @@ struct start {
 	bool found;
 };
 
-/* The numbers of transactions continue those of the run before, so that they also show a loss of its commits. */
+/* The numbers of transactions continue those of the run before, so that they also show a loss of
+ * its commits. */
 static void read_start(void *start, const PGresult *row)
 {
 	struct start *to = start;
@@ -117,7 +121,8 @@ int postgres_own(struct postgres_store *s, char why[WHY_SIZE])
 	if (s->node == 0 && (postgres_migrate(&s->opener, why) == -1 ||
 				    pg_run(session, OWN_ALONE, why) != PG_DONE))
 		return -1;
-	/* When the synchronous standby has confirmed this, it also knows that this run has taken over. */
+	/* When the synchronous standby has confirmed this, it also knows that this run has taken
+	 * over. */
 	if (pg_query(session,
 		    "UPDATE node SET boot = $1 WHERE id = $2 AND (id = 0 OR boot = $1) "
 		    "RETURNING (SELECT boot FROM node WHERE id = $2), attempt, " SCHEMA_STEPS
@@ -142,8 +147,9 @@ static void read_settled(void *settled, const PGresult *row)
 }
 
 /*
- * The row is written, and not only read: when the synchronous standby has confirmed this, it has everything that was committed before.
- * A row that names the run before this one, without a new transaction, is no takeover: the database has lost the start of this run.
+ * The row is written, and not only read: when the synchronous standby has confirmed this, it has
+ * everything that was committed before. A row that names the run before this one, without a new
+ * transaction, is no takeover: the database has lost the start of this run.
  */
 int postgres_reconnect(struct postgres_store *s, struct journal_point *now, char why[WHY_SIZE])
 {

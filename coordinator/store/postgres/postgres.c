@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Opens and closes the PostgreSQL backend: password, key, tables, and the right to write. What cannot be used stops the start.
+ * Opens and closes the PostgreSQL backend: password, key, tables, and the right to write. What
+ * cannot be used stops the start.
  */
 #include "coordinator/store/min_version.h"
 #include "coordinator/store/postgres/libpq.h"
@@ -23,7 +24,8 @@
 
 /* ---- address and password */
 
-/* Rejects an ADDRESS with a password, which would appear in the configuration and in logs. -1 and WHY: it has one, or is invalid. */
+/* Rejects an ADDRESS with a password, which would appear in the configuration and in logs. -1 and
+ * WHY: it has one, or is invalid. */
 static int check_address(const char *address, char why[WHY_SIZE])
 {
 	char *wrong = NULL;
@@ -150,7 +152,8 @@ static void warn_of_no_standby(void *why, const PGresult *row)
 
 /* ---- open, close */
 
-/* State and results are safe on the standby, too, when their commit returns, whatever the default of the database is. */
+/* State and results are safe on the standby, too, when their commit returns, whatever the default
+ * of the database is. */
 #define SETUP_WRITER                                                                               \
 	"SELECT set_config('synchronous_commit', 'on', false) "                                    \
 	"WHERE current_setting('synchronous_commit') IN ('off', 'local', 'remote_write')"
@@ -288,7 +291,8 @@ static bool rewrite_receivers(struct postgres_store *s, const json_t *document, 
 	return end == PG_DONE;
 }
 
-/* This needs no transaction, because the rewritten documents mean the same, and the version comes last. */
+/* This needs no transaction, because the rewritten documents mean the same, and the version comes
+ * last. */
 static int lower_recorded_version(struct postgres_store *s, char why[WHY_SIZE])
 {
 	struct sql_reader content = postgres_start_reader(s);
@@ -370,7 +374,8 @@ const struct backend_ops postgres_backend = {
 	.verify = postgres_verify,
 	.query = postgres_query,
 	.start_reader = postgres_start_reader,
-	/* The server may be unreachable, and a standby can take over only when this process has given up. */
+	/* The server may be unreachable, and a standby can take over only when this process has
+	 * given up. */
 	.stop_ms = 1500,
 	/* The timeouts of the session come first, and give a better reason. */
 	.deadline_s = 30,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Works on a database without opening it as a store, and so without creating or migrating its tables. A coordinator may be using it. */
+/* Works on a database without opening it as a store, and so without creating or migrating its
+ * tables. A coordinator may be using it. */
 #ifndef QUORATE_STORE_POSTGRES_PRESENCE_H
 #define QUORATE_STORE_POSTGRES_PRESENCE_H
 
@@ -7,12 +8,15 @@
 #include "coordinator/store/place.h"
 #include "coordinator/store/releases.h"
 
-/* Whether the database at PLACE certainly has no tables of quorate. False if it does not respond: opening the store reports that. */
+/* Whether the database at PLACE certainly has no tables of quorate. False if it does not respond:
+ * opening the store reports that. */
 bool postgres_is_blank(const struct store_place *place);
-/* What the database at PLACE demands of a program. -1 and WHY: it cannot be read, or is too new for this one. */
+/* What the database at PLACE demands of a program. -1 and WHY: it cannot be read, or is too new for
+ * this one. */
 MUST_CHECK int postgres_read_level(const struct store_place *place, struct store_level *out,
 	int *lowest_version, char why[WHY_SIZE]);
-/* Lowers its minimum version to LOWEST_VERSION, which its content needs. 1: a coordinator uses it, so nothing was changed. */
+/* Lowers its minimum version to LOWEST_VERSION, which its content needs. 1: a coordinator uses it,
+ * so nothing was changed. */
 MUST_CHECK int postgres_lower_version(const struct store_place *place, char why[WHY_SIZE]);
 
 #endif

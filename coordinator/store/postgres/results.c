@@ -19,7 +19,8 @@
 
 /* ---- partitions */
 
-/* CREATE TABLE … PARTITION OF needs the strongest lock on TABLE, and would wait for pg_dump. ATTACH PARTITION does not. */
+/* CREATE TABLE … PARTITION OF needs the strongest lock on TABLE, and would wait for pg_dump. ATTACH
+ * PARTITION does not. */
 void postgres_partition_sql(char sql[PARTITION_SQL_SIZE], const char *table, const char *list,
 	const char *column, int64_t number)
 {
@@ -83,8 +84,8 @@ static void read_probe_region(void *search, const PGresult *row)
 	json_decref(document);
 }
 
-/* A source keeps the probe's current region until the probe restarts. It is remembered, because a database that
- * went backwards may lack the probe for a moment. */
+/* A source keeps the probe's current region until the probe restarts. It is remembered, because a
+ * database that went backwards may lack the probe for a moment. */
 static int add_source(struct postgres_store *s, struct pg_source *source, char why[WHY_SIZE])
 {
 	const struct id *key = source->key;
@@ -199,7 +200,9 @@ int postgres_open_results(struct postgres_store *s, char why[WHY_SIZE])
 }
 
 /*
- * A partition is for an hour of this program's time. Its number is the hour since 1970, but never one that is already being packed: so after the clock was set back, no result goes into a partition that nobody reads any more.
+ * A partition is for an hour of this program's time. Its number is the hour since 1970, but never
+ * one that is already being packed: so after the clock was set back, no result goes into a
+ * partition that nobody reads any more.
  */
 static int begin_hour(struct postgres_store *s, char why[WHY_SIZE])
 {
@@ -244,7 +247,8 @@ static int commit_once(
 	return pg_replicated(session, why) ? rc : -1;
 }
 
-/* If the server restarted while the session was idle, the next commit fails, so it is retried once. */
+/* If the server restarted while the session was idle, the next commit fails, so it is retried
+ * once. */
 int postgres_commit_results(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
 {
 	const struct pg_session *session = &s->writer[QUEUE_RESULTS];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Results in PostgreSQL. Each result has a row until some time after its hour ends. From the end of that hour,
- * it is also in a pack of its monitor.
+ * Results in PostgreSQL. Each result has a row until some time after its hour ends. From the end of
+ * that hour, it is also in a pack of its monitor.
  */
 #ifndef QUORATE_STORE_POSTGRES_RESULTS_H
 #define QUORATE_STORE_POSTGRES_RESULTS_H
@@ -23,7 +23,8 @@ struct result_rows {
 	struct result_row *row;
 	size_t n, room;
 };
-/* The rows of results that are not packed, without repeats: SQL to which conditions and an order are added. */
+/* The rows of results that are not packed, without repeats: SQL to which conditions and an order
+ * are added. */
 #define SELECT_RESULTS                                                                             \
 	"SELECT r.id, r.source, r.sequence, r.started_wall_ms, r.verdict, r.reason, r.late, "      \
 	"r.document, r.monitor, r.hour, s.probe, s.region FROM packing p JOIN result r "           \
@@ -34,7 +35,8 @@ struct result_rows {
 	"AND o.sequence = r.sequence AND o.id < r.id) "
 void result_rows_add(void *rows, const PGresult *row); /* a pg_row_fn */
 void result_rows_clear(struct result_rows *rows);
-/* Removes the results that a probe has repeated after the row of the first one was gone: packs have them. */
+/* Removes the results that a probe has repeated after the row of the first one was gone: packs have
+ * them. */
 MUST_CHECK enum pg_end result_rows_drop_packed(
 	struct pg_session *s, struct result_rows *rows, char why[WHY_SIZE]);
 

@@ -15,8 +15,8 @@ static void count_rows(void *n, const PGresult *row UNUSED)
 	++*(int *)n;
 }
 
-/* The first column of the only row that SQL gives for its parameter $1; -1: there is none. A failure is not reported here: the next commit
- * does this. */
+/* The first column of the only row that SQL gives for its parameter $1; -1: there is none. A
+ * failure is not reported here: the next commit does this. */
 static int64_t number_of(struct pg_session *s, const char *sql, int64_t parameter)
 {
 	int64_t number = -1;
@@ -51,8 +51,9 @@ static bool prune_state(struct postgres_store *s, const struct expiry *expiry)
 /* ---- results */
 
 /*
- * Returns whether the partition is gone. Dropping it needs the strongest lock on TABLE, which cannot be had while pg_dump runs. Waiting for this lock would
- * stop results and their readers, and make a parallel pg_dump fail, so the partition stays until a later attempt then.
+ * Returns whether the partition is gone. Dropping it needs the strongest lock on TABLE, which
+ * cannot be had while pg_dump runs. Waiting for this lock would stop results and their readers, and
+ * make a parallel pg_dump fail, so the partition stays until a later attempt then.
  */
 static bool drop_partition(struct pg_session *s, const char *table, const char *list,
 	const char *column, int64_t number)
@@ -70,12 +71,14 @@ static bool drop_partition(struct pg_session *s, const char *table, const char *
 	return number_of(s, sql, number) == 0;
 }
 
-/* The size of the packs. The rows of the last hours are not counted, because they cannot be removed before they are packed. */
+/* The size of the packs. The rows of the last hours are not counted, because they cannot be removed
+ * before they are packed. */
 #define ROOM                                                                                       \
 	"SELECT coalesce(sum(pg_total_relation_size(inhrelid)), 0)::bigint FROM pg_inherits "      \
 	"WHERE inhparent = 'pack'::regclass AND $1::int = 0"
 
-/* The oldest day that has expired; -1: none is. The present day is not removed because of its size: this would leave nothing. */
+/* The oldest day that has expired; -1: none is. The present day is not removed because of its size:
+ * this would leave nothing. */
 static int64_t old_day(struct pg_session *s, const struct expiry *expiry)
 {
 	int64_t oldest = number_of(s, "SELECT min(day) FROM pack_day WHERE $1::int = 0", 0);
@@ -126,7 +129,8 @@ int postgres_space(void *backend UNUSED, struct disk_space *out)
 	return 0;
 }
 
-/* No index has the oldest time of a partition, but its first rows are those that were written first. A probe's clock may be wrong. */
+/* No index has the oldest time of a partition, but its first rows are those that were written
+ * first. A probe's clock may be wrong. */
 static int64_t oldest_in_partition(struct pg_session *s, bool packed, int64_t number)
 {
 	int64_t span_ms = packed ? DAY_S * 1000 : HOUR_MS;

@@ -45,7 +45,8 @@ void result_rows_clear(struct result_rows *rows)
 
 /* ---- repeats */
 
-/* A partition is dropped when the next one is packed. So only a result that arrived later than that can duplicate one that no longer has a row. */
+/* A partition is dropped when the next one is packed. So only a result that arrived later than that
+ * can duplicate one that no longer has a row. */
 static bool may_be_packed(const struct result_row *r)
 {
 	return r->result.member[PACKED_LATE] &&

@@ -15,7 +15,8 @@
 #include <string.h>
 
 #define BEAT_TIMEOUT_MS 2000
-/* A coordinator that uses the database alone holds the lock of share_database() exclusively, see owner.c. */
+/* A coordinator that uses the database alone holds the lock of share_database() exclusively, see
+ * owner.c. */
 #define SETUP "SET synchronous_commit = off; SELECT share_database()"
 
 struct runs {
@@ -80,8 +81,8 @@ void runs_leave(struct runs *r)
 
 	const struct sql_value args[] = {sql_id(&r->me.boot)};
 
-	r->session.may_open =
-		false; /* an exiting process does not wait for an unreachable database */
+	/* An exiting process does not wait for an unreachable database. */
+	r->session.may_open = false;
 	if (r->me.node)
 		(void)!pg_query(&r->session, "SELECT leave_runs($1)", args, NULL, NULL, ignored);
 	pg_close(&r->session);
@@ -121,7 +122,8 @@ static void read_beat_row(void *answer, const PGresult *row)
 #define SINCE     "(extract(epoch FROM since) * 1000)::bigint"
 #define RUN_FACTS "-1, boot, beat, " SINCE ", address, version, obstacle"
 
-/* This run's row comes from the UPDATE. If another coordinator removes it at this moment, it is missing from the response. */
+/* This run's row comes from the UPDATE. If another coordinator removes it at this moment, it is
+ * missing from the response. */
 int runs_beat(struct runs *r, bool raises, const char *obstacle, struct runs_response *out,
 	char why[WHY_SIZE])
 {
@@ -192,7 +194,8 @@ static int put_sealed(
 	return end == PG_DONE ? 0 : -1;
 }
 
-/* Unlike a beat, a file must survive a crash of the server. Waiting for its standby could delay the next beat. */
+/* Unlike a beat, a file must survive a crash of the server. Waiting for its standby could delay the
+ * next beat. */
 int runs_put_file(struct runs *r, const char *name, const char *text, char why[WHY_SIZE])
 {
 	return put_sealed(r, PUT_FILE " RETURNING set_config('synchronous_commit', 'local', true)",

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * The rows by which several coordinators share a database: the table run has a row for each running one, and the table slot has the owner of each slot. core/lease.h has the rules. All calls block, for 2 s at most, and have to come from one thread.
+ * The rows by which several coordinators share a database: the table run has a row for each running
+ * one, and the table slot has the owner of each slot. core/lease.h has the rules. All calls block,
+ * for 2 s at most, and have to come from one thread.
  *
- * A beat never waits for a disk: its session commits asynchronously, and no other transaction locks the rows of the table run.
+ * A beat never waits for a disk: its session commits asynchronously, and no other transaction locks
+ * the rows of the table run.
  */
 #ifndef QUORATE_STORE_POSTGRES_RUNS_H
 #define QUORATE_STORE_POSTGRES_RUNS_H
@@ -16,8 +19,8 @@
 
 struct runs;
 
-/* Adds a run with a new random id, which others reach at ADDRESS. Makes the tables if they are missing. -1 and WHY: the database
- * cannot be used, or another coordinator uses it alone. */
+/* Adds a run with a new random id, which others reach at ADDRESS. Makes the tables if they are
+ * missing. -1 and WHY: the database cannot be used, or another coordinator uses it alone. */
 MUST_CHECK int runs_join(struct runs **out, const struct store_place *place, const char *address,
 	char why[WHY_SIZE]);
 /* Removes the run, so that others need not wait for the end of its lease, and frees RUNS. */
@@ -39,14 +42,14 @@ struct runs_response {
 	int64_t slot_since_wall_ms[LEASE_SLOTS]; /* when each slot got its owner */
 };
 /*
- * Increments this run's heartbeat counter if RAISES is set, records OBSTACLE (NULL: none) as the reason why it
- * cannot take over, and reads the tables. -1 and WHY: there was no response.
+ * Increments this run's heartbeat counter if RAISES is set, records OBSTACLE (NULL: none) as the
+ * reason why it cannot take over, and reads the tables. -1 and WHY: there was no response.
  */
 MUST_CHECK int runs_beat(struct runs *runs, bool raises, const char *obstacle,
 	struct runs_response *out, char why[WHY_SIZE]);
 /*
- * Applies MOVES atomically. -1 and WHY: nothing was applied because the rows have changed, or the outcome is
- * unknown.
+ * Applies MOVES atomically. -1 and WHY: nothing was applied because the rows have changed, or the
+ * outcome is unknown.
  */
 MUST_CHECK int runs_move(struct runs *runs, const struct lease_moves *moves, char why[WHY_SIZE]);
 
@@ -64,11 +67,13 @@ char *runs_get_file(struct runs *runs, const char *name);
 void runs_put_profile(struct runs *runs, const char *address, const char *text);
 typedef void (*runs_profile_fn)(
 	void *arg, const char *address, const struct id *boot, const char *text);
-/* Calls FN for each run whose address has a profile, and reads the database's clock. -1: it has failed. */
+/* Calls FN for each run whose address has a profile, and reads the database's clock. -1: it has
+ * failed. */
 MUST_CHECK int runs_get_profiles(
 	struct runs *runs, runs_profile_fn fn, void *arg, int64_t *wall_ms);
 
-/* Writes the secret with which the runs authenticate each other. It is derived from the database's key. */
+/* Writes the secret with which the runs authenticate each other. It is derived from the database's
+ * key. */
 #define RUNS_SECRET_SIZE 65
 void runs_secret(const struct runs *runs, char secret[RUNS_SECRET_SIZE]);
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * The tables, as a list of steps. A step that was released is never changed. A change of the schema is a new step at the end. A
- * coordinator of the version before has to work with it: steps only add, see STEPS_NEEDED.
+ * The tables, as a list of steps. A step that was released is never changed. A change of the schema
+ * is a new step at the end. A coordinator of the version before has to work with it: steps only
+ * add, see STEPS_NEEDED.
  *
- * The tables assume no single owner: a coordinator's own data is keyed by its node number. Text that is compared has the
- * collation "C", so that the order does not depend on the database.
+ * The tables assume no single owner: a coordinator's own data is keyed by its node number. Text
+ * that is compared has the collation "C", so that the order does not depend on the database.
  */
 #include "coordinator/store/min_version.h"
 #include "coordinator/store/postgres/postgres.h"
@@ -43,8 +44,11 @@ static const char *const steps[] = {
 	" wall_ms bigint NOT NULL,"
 	" document text NOT NULL);"
 	"CREATE INDEX event_alert ON event(alert, sequence);"
-	/* Events are numbered by this row, which is locked until the commit: so the numbers rise in the order of the commits, and have no
-	   gap. A sequence would let readers miss events that are committed late. */
+	/*
+	 * Events are numbered by this row, which is locked until the commit: so the numbers rise in
+	 * the order of the commits, and have no gap. A sequence would let readers miss events that
+	 * are committed late.
+	 */
 	"CREATE TABLE counter("
 	"name text COLLATE \"C\" PRIMARY KEY,"
 	" n bigint NOT NULL"
@@ -84,8 +88,11 @@ static const char *const steps[] = {
 	" PRIMARY KEY(monitor, number));"
 	"CREATE INDEX span_lasts ON span(monitor) WHERE to_wall_s IS NULL;"
 
-	/* A row for each coordinator. BOOT is the run that may write in its name. ATTEMPT and LAST_EVENT are about its newest transaction
-	   that was committed. The ledger is complete until BEAT_WALL_S. */
+	/*
+	 * A row for each coordinator. BOOT is the run that may write in its name. ATTEMPT and
+	 * LAST_EVENT are about its newest transaction that was committed. The ledger is complete
+	 * until BEAT_WALL_S.
+	 */
 	"CREATE TABLE node("
 	" id int PRIMARY KEY,"
 	" boot uuid,"
@@ -95,7 +102,8 @@ static const char *const steps[] = {
 	") WITH (fillfactor = 10);"
 	"INSERT INTO node(id) VALUES(0);"
 
-	/* The last statement of each transaction that changes state. It fails if the run is not the owner any more. */
+	/* The last statement of each transaction that changes state. It fails if the run is not the
+	 * owner any more. */
 	"CREATE FUNCTION settle(node int, run uuid, number bigint) RETURNS void"
 	" LANGUAGE plpgsql SET search_path = quorate AS $$"
 	" BEGIN"
@@ -108,8 +116,8 @@ static const char *const steps[] = {
 	" END $$;",
 
 	/*
-	 * 2: results. They come into a partition for each hour, and are packed when the hour is over (packing.c). The packs of a day are a partition.
-	 * So nothing is removed row by row.
+	 * 2: results. They come into a partition for each hour, and are packed when the hour is
+	 * over (packing.c). The packs of a day are a partition. So nothing is removed row by row.
 	 */
 	"CREATE TABLE source("
 	" id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
@@ -131,7 +139,8 @@ static const char *const steps[] = {
 	" document text NOT NULL"
 	") PARTITION BY LIST(hour);"
 	"CREATE INDEX result_monitor ON result(monitor, started_wall_ms, id);"
-	/* A row for each partition of result, and how far it is packed, in the order of its index. */
+	/* A row for each partition of result, and how far it is packed, in the order of its
+	 * index. */
 	"CREATE TABLE packing("
 	" hour int PRIMARY KEY,"
 	" done boolean NOT NULL DEFAULT false,"
@@ -165,8 +174,9 @@ static const char *const steps[] = {
 	"CREATE INDEX message_bundle ON message(bundle) WHERE bundle IS NOT NULL;",
 
 	/*
-	 * 4: several coordinators. The table run has a row for each running one, with the counter that its beats increment. It is no part of
-	 * the table node, because transactions lock their row there until a disk has written them, and a beat must not wait for that.
+	 * 4: several coordinators. The table run has a row for each running one, with the counter
+	 * that its beats increment. It is no part of the table node, because transactions lock
+	 * their row there until a disk has written them, and a beat must not wait for that.
 	 */
 	"CREATE TABLE run("
 	" boot uuid PRIMARY KEY,"
@@ -240,7 +250,8 @@ static const char *const steps[] = {
 	" END IF;"
 	" END $$;",
 
-	/* 5: a crash loop can fill the table run, and no run lives long enough to remove the stale rows. */
+	/* 5: a crash loop can fill the table run, and no run lives long enough to remove the stale
+	 * rows. */
 	"CREATE OR REPLACE FUNCTION join_runs(new uuid, place text, program text) RETURNS int"
 	" LANGUAGE plpgsql SET search_path = quorate AS $$"
 	" DECLARE free int;"
@@ -265,7 +276,8 @@ static const char *const steps[] = {
 	" RETURN free;"
 	" END $$;",
 
-	/* 6: status information about the coordinators, by the database's clock; no decision depends on it. */
+	/* 6: status information about the coordinators, by the database's clock; no decision
+	 * depends on it. */
 	"ALTER TABLE run ADD since timestamptz NOT NULL DEFAULT now(), ADD obstacle text;"
 	"ALTER TABLE slot ADD since timestamptz;"
 	"CREATE OR REPLACE FUNCTION move_slot(number int, seen bigint, new uuid) RETURNS void"
@@ -281,8 +293,11 @@ static const char *const steps[] = {
 	" END IF;"
 	" END $$;",
 
-	/* 7: the events and the audit log of an organization are found without reading those of the others, and so are the removals of
-	   organizations. Events of an older program have no organization: rewriting them could outlast PATIENCE_MS. */
+	/*
+	 * 7: the events and the audit log of an organization are found without reading those of the
+	 * others, and so are the removals of organizations. Events of an older program have no
+	 * organization: rewriting them could outlast PATIENCE_MS.
+	 */
 	"ALTER TABLE event ADD organization text COLLATE \"C\" NOT NULL DEFAULT '';"
 	"CREATE INDEX event_organization ON event(organization, sequence);"
 	"CREATE INDEX audit_organization ON audit(organization, number);"
@@ -291,11 +306,14 @@ static const char *const steps[] = {
 	" '\"what\":\"organization\",\"verb\":\"removed\"') > 0;",
 
 	/*
-	 * 8: the minimum version (min_version.h). Programs up to 0.3.0 do not read it, and are rejected in two other ways:
-	 * - They compare schema_step.needed with their steps. But 0.2.0 to 0.3.0 all have 7, so this rejects 0.3.0 together with 0.2.
-	 * - They name their version when they join other coordinators. Where the database is shared and 0.3.0 can read it, only this
-	 *   is used, so that a rolling upgrade from 0.3.0 works.
-	 * A standby has passed these checks at its start, so it is removed when the minimum rises above its version.
+	 * 8: the minimum version (min_version.h). Programs up to 0.3.0 do not read it, and are
+	 * rejected in two other ways:
+	 * - They compare schema_step.needed with their steps. But 0.2.0 to 0.3.0 all have 7, so
+	 *   this rejects 0.3.0 together with 0.2.
+	 * - They name their version when they join other coordinators. Where the database is shared
+	 *   and 0.3.0 can read it, only this is used, so that a rolling upgrade from 0.3.0 works.
+	 * A standby has passed these checks at its start, so it is removed when the minimum rises
+	 * above its version.
 	 */
 	"CREATE TABLE min_version(id smallint PRIMARY KEY CHECK(id = 1), version int NOT NULL);"
 	"INSERT INTO min_version VALUES(1, 0);"
@@ -331,10 +349,11 @@ static const char *const steps[] = {
 };
 
 /*
- * The number of steps that a program has to know so that it can work with the tables after the last step. Steps only add, so this is lower
- * than the number of all steps: while coordinators are upgraded one after the other, those of the release before go on. Raise it only in the
- * release after the one that has stopped to use what a step removes. 0.1, with 6 steps, is rejected whatever the documents contain, since
- * min_version.c begins after 0.2.0.
+ * The number of steps that a program has to know so that it can work with the tables after the last
+ * step. Steps only add, so this is lower than the number of all steps: while coordinators are
+ * upgraded one after the other, those of the release before go on. Raise it only in the release
+ * after the one that has stopped to use what a step removes. 0.1, with 6 steps, is rejected
+ * whatever the documents contain, since min_version.c begins after 0.2.0.
  */
 #define STEPS_NEEDED 7
 
@@ -441,8 +460,8 @@ int postgres_recorded_level(struct pg_session *s, struct store_level *out, char 
 		return -1;
 	out->postgres_steps = (int)version.needed;
 	out->min_version = version.steps < STEP_OF_MIN_VERSION ? 0 : postgres_min_version(s, why);
-	if (out->min_version ==
-		SINCE_0_2_1) /* version_read_by() cannot distinguish 0.2.1 from 0.2.0 */
+	/* version_read_by() cannot distinguish 0.2.1 from 0.2.0 */
+	if (out->min_version == SINCE_0_2_1)
 		out->min_version = SINCE_0_3_0;
 	return out->min_version == -1 ? -1 : 0;
 }

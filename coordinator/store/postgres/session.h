@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * A session at the PostgreSQL server. Each thread has one of its own. A session that is broken is opened anew when it is needed the next
- * time. No call waits longer than PATIENCE_MS for the server, so that a thread never hangs with it.
+ * A session at the PostgreSQL server. Each thread has one of its own. A session that is broken is
+ * opened anew when it is needed the next time. No call waits longer than PATIENCE_MS for the
+ * server, so that a thread never hangs with it.
  *
- * A statement that fails ends its transaction: it is rolled back before the call returns. So a session is never left in an aborted transaction, and
- * the caller must not send the rest of that transaction.
+ * A statement that fails ends its transaction: it is rolled back before the call returns. So a
+ * session is never left in an aborted transaction, and the caller must not send the rest of that
+ * transaction.
  */
 #ifndef QUORATE_STORE_POSTGRES_SESSION_H
 #define QUORATE_STORE_POSTGRES_SESSION_H
@@ -25,14 +27,17 @@ struct pg_place {
 	char *password;      /* NULL: the server wants none, or libpq finds it */
 	char *password_file; /* from which it was read, or NULL */
 	char *boot;          /* the random id of this run of the program */
-	char *check; /* the SQL that fails when another run has replaced this one; NULL: nobody can */
+	/* The SQL that fails when another run has replaced this one; NULL: nobody can. */
+	char *check;
 };
 
 struct pg_session {
 	const struct pg_place *place;
 	const char *part;  /* "state writer": the server shows it with the connection */
 	const char *setup; /* the SQL with which a connection begins */
-	bool may_open; /* whether a statement may open the session; the state writer's is opened together with its lock only */
+	/* whether a statement may open the session; the state writer's is opened together with its
+	 * lock only */
+	bool may_open;
 	int64_t patience_ms; /* 0: PATIENCE_MS */
 	PGconn *conn;        /* NULL: there is none */
 	int64_t connection;  /* the number of conn, from 1 */
@@ -46,12 +51,15 @@ struct pg_session {
 MUST_CHECK int pg_load(char why[WHY_SIZE]);
 /* Opens the session unless it is open. */
 MUST_CHECK int pg_open(struct pg_session *s, char why[WHY_SIZE]);
-/* Opens S. -1 and WHY: that failed, or a pool between S and the server shares sessions between its clients. */
+/* Opens S. -1 and WHY: that failed, or a pool between S and the server shares sessions between its
+ * clients. */
 MUST_CHECK int pg_check_unshared(struct pg_session *s, char why[WHY_SIZE]);
 void pg_close(struct pg_session *s);
-/* Closes a session in which something could not be sent, and puts the reason into WHY if it is empty. */
+/* Closes a session in which something could not be sent, and puts the reason into WHY if it is
+ * empty. */
 void pg_lose(struct pg_session *s, char why[WHY_SIZE]);
-/* False and WHY: the server has ended a commit of S without its standby, so a failover may forget it. The session is closed then. */
+/* False and WHY: the server has ended a commit of S without its standby, so a failover may forget
+ * it. The session is closed then. */
 MUST_CHECK bool pg_replicated(struct pg_session *s, char why[WHY_SIZE]);
 
 /* ---- statements */
@@ -60,13 +68,16 @@ enum pg_end {
 	PG_REFUSED,  /* the server rejects the data: a duplicate, or invalid text */
 	PG_REPLACED, /* another coordinator has taken over */
 	PG_FAILED,   /* any other error of the server; nothing was changed */
-	PG_LOST, /* the connection broke or the server timed out: the outcome is unknown. The session is closed */
+	/* The connection broke or the server timed out: the outcome is unknown. The session is
+	 * closed. */
+	PG_LOST,
 };
 /* ROW is a result with one row. */
 typedef void (*pg_row_fn)(void *arg, const PGresult *row);
 /* A pg_row_fn that stores the first column in an int64_t. */
 void pg_read_number(void *number, const PGresult *row);
-/* Runs one statement, whose parameters $1 to $N are the first N of ARGS, and calls FN (NULL: nothing) for each row that it returns. */
+/* Runs one statement, whose parameters $1 to $N are the first N of ARGS, and calls FN (NULL:
+ * nothing) for each row that it returns. */
 MUST_CHECK enum pg_end pg_query(struct pg_session *s, const char *sql, const struct sql_value *args,
 	pg_row_fn fn, void *arg, char why[WHY_SIZE]);
 /* Runs statements without parameters, in one transaction unless they say otherwise. */
@@ -79,9 +90,9 @@ MUST_CHECK enum pg_end pg_copy(struct pg_session *s, const char *sql, const char
 	size_t size_bytes, char why[WHY_SIZE]);
 
 /*
- * ---- a pipeline: a transaction whose statements are all sent before the first result is read.
- * So it takes one round trip, and a client that is stopped meanwhile leaves nothing half done.
- * After an error the server skips the rest, and nothing is committed. Call pg_read_result() for each
+ * ---- a pipeline: a transaction whose statements are all sent before the first result is read. So
+ * it takes one round trip, and a client that is stopped meanwhile leaves nothing half done. After
+ * an error the server skips the rest, and nothing is committed. Call pg_read_result() for each
  * statement in order, until one fails; BEGIN and COMMIT are sent and read automatically.
  */
 MUST_CHECK int pg_begin(struct pg_session *s, char why[WHY_SIZE]);
@@ -93,12 +104,13 @@ MUST_CHECK int pg_send_prepared(
 MUST_CHECK int pg_send_commit(struct pg_session *s);
 MUST_CHECK enum pg_end pg_read_result(
 	struct pg_session *s, pg_row_fn fn, void *arg, char why[WHY_SIZE]);
-/* Ends the pipeline. END is the outcome of its statements. Returns END if that is a failure, or else the outcome of the commit; PG_LOST if the rollback fails. */
+/* Ends the pipeline. END is the outcome of its statements. Returns END if that is a failure, or
+ * else the outcome of the commit; PG_LOST if the rollback fails. */
 MUST_CHECK enum pg_end pg_end_pipeline(struct pg_session *s, enum pg_end end, char why[WHY_SIZE]);
 
 /*
- * For callers that use libpq directly: waits for the session's next result and returns it, or NULL. *LOST: the
- * session was closed.
+ * For callers that use libpq directly: waits for the session's next result and returns it, or NULL.
+ * *LOST: the session was closed.
  */
 PGresult *pg_next(struct pg_session *s, bool *lost, char why[WHY_SIZE]);
 /* The outcome of the statement that returned RESULT. */

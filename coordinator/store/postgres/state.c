@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Runs the shared SQL of the state (store/sql.h) on PostgreSQL, and has the statements that differ. */
+/* Runs the shared SQL of the state (store/sql.h) on PostgreSQL, and has the statements that
+ * differ. */
 #include "coordinator/store/postgres/libpq.h"
 #include "coordinator/store/postgres/results.h"
 
@@ -92,7 +93,8 @@ static json_t *query_once(struct postgres_store *s, const struct query *q)
 	return sql_query(&(struct sql_reader){&dialect, s, &s->key, false}, q);
 }
 
-/* If the server restarted while the session was idle, the next query fails, so it is retried once. */
+/* If the server restarted while the session was idle, the next query fails, so it is retried
+ * once. */
 json_t *postgres_query(void *backend, const struct query *q)
 {
 	struct postgres_store *s = backend;

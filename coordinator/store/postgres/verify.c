@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Reads all rows of all tables, see verifier.h, some pages at a time. Indexes are not read: that takes the extension amcheck, and a superuser. */
+/* Reads all rows of all tables, see verifier.h, some pages at a time. Indexes are not read: that
+ * takes the extension amcheck, and a superuser. */
 #include "coordinator/store/postgres/postgres.h"
 #include "coordinator/store/verifier.h"
 

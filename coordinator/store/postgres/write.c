@@ -37,11 +37,13 @@ static int send_batch(struct postgres_store *s, const struct store_batch *b)
 	return rc;
 }
 
-/* Fails if the newest transaction in the database is older than $2. Plain SQL can raise an error only by a detour such as this cast. */
+/* Fails if the newest transaction in the database is older than $2. Plain SQL can raise an error
+ * only by a detour such as this cast. */
 #define CHECK_NOT_BEHIND                                                                           \
 	"SELECT ('behind at ' || attempt)::int FROM node WHERE id = $1::int AND attempt < $2::bigint"
 
-/* The numbers of a transaction, and of one that the database must have already; 0: it need not have any. */
+/* The numbers of a transaction, and of one that the database must have already; 0: it need not have
+ * any. */
 struct transaction_numbers {
 	int64_t attempt, confirmed;
 };
@@ -77,7 +79,8 @@ static enum pg_end read_batch_results(
 	return end;
 }
 
-/* The results writer remembers partitions and numbers as long as its connection lasts, so that has to end too. */
+/* The results writer remembers partitions and numbers as long as its connection lasts, so that has
+ * to end too. */
 static enum pg_end reconnect_writers(struct postgres_store *s, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
@@ -94,7 +97,8 @@ static enum pg_end reconnect_writers(struct postgres_store *s, char why[WHY_SIZE
 	return PG_LOST;
 }
 
-/* Sends all batches that take part as one transaction. A batch that the server rejects gets its error; the others have to be sent again without it. */
+/* Sends all batches that take part as one transaction. A batch that the server rejects gets its
+ * error; the others have to be sent again without it. */
 static enum pg_end run_transaction(struct postgres_store *s, struct store_batch *first,
 	struct transaction_numbers f, char why[WHY_SIZE])
 {
@@ -151,7 +155,8 @@ static int replay_entry(struct postgres_store *s, struct journal_entry *e, char 
 	return end == PG_DONE && s->writer[QUEUE_STATE].conn ? 0 : -1;
 }
 
-/* Replays the transactions after ATTEMPT. If this is interrupted, the next session continues where the database is then. */
+/* Replays the transactions after ATTEMPT. If this is interrupted, the next session continues where
+ * the database is then. */
 static int replay_lost(struct postgres_store *s, int64_t attempt, char why[WHY_SIZE])
 {
 	struct journal_entry *e = journal_after(&s->journal, attempt);
@@ -200,7 +205,8 @@ static int64_t count_events(const struct store_batch *b)
 	return events;
 }
 
-/* Gives each batch of the COMMITTED attempt the number of its last event, since the responses were lost. LAST_EVENT is that of the transaction. */
+/* Gives each batch of the COMMITTED attempt the number of its last event, since the responses were
+ * lost. LAST_EVENT is that of the transaction. */
 static void number_batches(struct store_batch *first, int64_t committed, int64_t last_event)
 {
 	int64_t sequence = last_event;
@@ -214,7 +220,8 @@ static void number_batches(struct store_batch *first, int64_t committed, int64_t
 		}
 }
 
-/* Reconnects. Batches of an attempt that turns out to be committed are not sent again; the others are. */
+/* Reconnects. Batches of an attempt that turns out to be committed are not sent again; the others
+ * are. */
 static int recover_session(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
 {
 	struct journal_point now;
@@ -223,9 +230,8 @@ static int recover_session(struct postgres_store *s, struct store_batch *first, 
 		return -1;
 	journal_settle(&s->journal, now);
 	if (replay_lost(s, now.attempt, why) == -1) {
-		pg_close(
-			&s->writer
-				 [QUEUE_STATE]); /* no new transaction may precede the rest of the replay */
+		/* No new transaction may precede the rest of the replay. */
+		pg_close(&s->writer[QUEUE_STATE]);
 		return -1;
 	}
 	number_batches(first, now.attempt, now.last_event);
@@ -240,7 +246,8 @@ static int recover_session(struct postgres_store *s, struct store_batch *first, 
 static enum pg_end run_new_transaction(
 	struct postgres_store *s, struct store_batch *first, int64_t confirmed, char why[WHY_SIZE])
 {
-	/* Even a transaction that is never sent needs a number other than that of the last committed one. */
+	/* Even a transaction that is never sent needs a number other than that of the last
+	 * committed one. */
 	struct journal_point after = {++s->attempt, s->journal.end.last_event};
 
 	journal_send(&s->journal, after.attempt, first, takes_part);

@@ -66,7 +66,8 @@ int archive_copy(const char *from, const char *to, char why[WHY_SIZE])
 
 	if (!source)
 		return -1;
-	/* The logs are read first, because their results may move into the database during the copy. */
+	/* The logs are read first, because their results may move into the database during the
+	 * copy. */
 	struct recent_files recent;
 	if (recent_files_read(&recent, from, why) == -1)
 		goto out;
@@ -235,7 +236,8 @@ static int inspect_content(struct sqlite_store *s, struct archive_facts *out, ar
 	}
 	s->folder = NULL; /* or the reader would open state.db */
 	out->written_wall_ms = read_written_wall_ms(s->reader[QUEUE_STATE]);
-	/* A lower version is exact, because each release up to 0.3.0 raised it at its first start. */
+	/* A lower version is exact, because each release up to 0.3.0 raised it at its first
+	 * start. */
 	if (out->min_version >= SINCE_0_3_0)
 		out->min_version = min_version_of_store(&reader, out->min_version);
 	out->lowest_version = archive_lowest_state_version(&reader, out->min_version, NULL);
@@ -276,7 +278,8 @@ json_t *archive_read_objects(const char *folder, const char *key_folder, enum st
 	struct sqlite_store s = {.folder = (char *)(uintptr_t)key_folder, .lock_fd = -1};
 	char *path = mem_printf("%s/%s", folder, sqlite_state_schema.file), why[WHY_SIZE];
 	struct stat st;
-	/* The files may be all that is left of a damaged state. SQLite would delete the log of an empty database. */
+	/* The files may be all that is left of a damaged state. SQLite would delete the log of an
+	 * empty database. */
 	sqlite3 *db =
 		stat(path, &st) == 0 && st.st_size > 0 ? archive_open_reading(path, why) : NULL;
 
@@ -300,7 +303,8 @@ json_t *archive_read_objects(const char *folder, const char *key_folder, enum st
 	return objects;
 }
 
-/* Packs, and rows that are not packed yet. The packs of an older schema are not there, so they count as none. */
+/* Packs, and rows that are not packed yet. The packs of an older schema are not there, so they
+ * count as none. */
 static void count_results(sqlite3 *db, struct archive_results *out)
 {
 #define UNPACKED " FROM result WHERE id > " SQLITE_ROLLED("result.monitor")

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The functions of archive.h that change a store that is not in use, for a rollback or a restore. */
+/* The functions of archive.h that change a store that is not in use, for a rollback or a
+ * restore. */
 #include "coordinator/store/sqlite/archive_internal.h"
 
 #include "proto/base/clock.h"
@@ -135,7 +136,8 @@ int archive_update_object(
 
 int archive_renumber(const char *folder, int64_t now_wall_ms, char why[WHY_SIZE])
 {
-	/* The backup may have any schema. These columns are in the first one, and later ones have defaults. */
+	/* The backup may have any schema. These columns are in the first one, and later ones have
+	 * defaults. */
 	static const char *const insert =
 		"INSERT INTO event(sequence, type, alert, wall_ms, document) "
 		"SELECT coalesce(max(sequence), 0) + ?1, 'coordinator.restored', "

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The history in a backup: the roll-ups of results.db, which are small and are kept much longer than the raw results. */
+/* The history in a backup: the roll-ups of results.db, which are small and are kept much longer
+ * than the raw results. */
 #include "coordinator/store/history.h"
 #include "coordinator/store/sqlite/archive.h"
 #include "coordinator/store/sqlite/sqlite.h"
@@ -17,7 +18,8 @@
 /* The migration to this version of results.db makes all roll-ups anew. */
 #define ROLLUPS_SINCE_SCHEMA 3
 
-/* Opens the results.db at PATH, with the present schema, and the one at OTHER as "other". NULL and WHY: that failed. */
+/* Opens the results.db at PATH, with the present schema, and the one at OTHER as "other". NULL and
+ * WHY: that failed. */
 static sqlite3 *open_both(const char *path, const char *other, char why[WHY_SIZE])
 {
 	char *attach = sqlite3_mprintf("ATTACH %Q AS other", other);
@@ -80,13 +82,14 @@ enum { FIND, PUT, STATEMENT_COUNT };
 
 struct merge {
 	sqlite3_stmt *stmt[STATEMENT_COUNT];
-	int reason[ROLLUP_REASON_MAX +
-		   1]; /* the destination's number for each reason of the backup; 0: none */
+	/* The destination's number for each reason of the backup; 0: none. */
+	int reason[ROLLUP_REASON_MAX + 1];
 };
 
 /*
- * The roll-ups of the backup that the destination lacks: hours from the day ?1 on, and days before it, whose hours may have been removed. An hour
- * with results that are not summed up yet is left out, since these would count twice.
+ * The roll-ups of the backup that the destination lacks: hours from the day ?1 on, and days before
+ * it, whose hours may have been removed. An hour with results that are not summed up yet is left
+ * out, since these would count twice.
  */
 #define PREPARE_MERGE                                                                                   \
 	"INSERT OR IGNORE INTO main.series(monitor, region) SELECT monitor, region FROM other.series; " \

@@ -15,7 +15,8 @@
 #define FIXED_BYTES     90 /* of a record */
 #define ZSTD_LEVEL      1
 
-/* Lets a chunk of a single result shrink too. This text is part of the stored format, and must not change. */
+/* Lets a chunk of a single result shrink too. This text is part of the stored format, and must not
+ * change. */
 static const char dictionary[] =
 	"\"verdict\":\"down\",\"reason\":\"tcp.timeout\",\"round\":1,\"ping\":{\"sent\":3,\"received\":3,\"min_us\":1,\"avg_us\":1,\"max_us\":1},"
 	"{\"monitor\":\"\",\"monitor_revision\":1,\"assignment\":1,\"sequence\":1,\"started_at\":\"2027-01-01T00:00:00.000Z\",\"duration_ms\":1,"
@@ -207,7 +208,8 @@ bool chunk_next(struct chunk_codec *c, struct chunk_cursor *log, struct buf *rec
 	return false;
 }
 
-/* ---- the log of 0.5.0: this header in the byte order of the machine, then the document and a NUL */
+/* ---- the log of 0.5.0: this header in the byte order of the machine, then the document and a
+ * NUL */
 
 #define LEGACY_MAX_BYTES (1 << 20) /* no result is as large */
 

@@ -74,7 +74,8 @@ int64_t sqlite_used_bytes(sqlite3 *db)
 
 #define ARRIVAL_OF(id)                                                                             \
 	"(SELECT wall_ms FROM received WHERE +last_id >= " id " ORDER BY wall_ms LIMIT 1)"
-/* A pack has the number of its newest result only. The time of its oldest one is from a probe's clock, so it is clamped to the arrival times. */
+/* A pack has the number of its newest result only. The time of its oldest one is from a probe's
+ * clock, so it is clamped to the arrival times. */
 #define OLDEST_PACKED                                                                              \
 	"SELECT max(" ARRIVAL_OF("0") ", min(from_wall_ms, " ARRIVAL_OF(                           \
 		"pack.last_id") ")) FROM pack ORDER BY id LIMIT 1"

@@ -18,7 +18,8 @@ typedef bool (*export_fn)(void *arg, const struct export_value *row);
 /* Opens the store in FOLDER, which has to exist. `sqlite_backend.close` closes it. */
 MUST_CHECK int sqlite_export_open(void **out, const char *folder, char why[WHY_SIZE]);
 const struct seal_key *sqlite_export_key(const void *backend);
-/* Calls FN for each row of SQL, which reads N_COLUMNS of the tables of QUEUE. Returns how many rows there were; -1: see WHY, which FN may have set. */
+/* Calls FN for each row of SQL, which reads N_COLUMNS of the tables of QUEUE. Returns how many rows
+ * there were; -1: see WHY, which FN may have set. */
 MUST_CHECK int64_t sqlite_export(void *backend, enum queue_kind queue, const char *sql,
 	int n_columns, export_fn fn, void *arg, char why[WHY_SIZE]);
 

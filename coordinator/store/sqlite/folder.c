@@ -14,7 +14,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* A volume keeps its files when the pod gets another user, who then has access as a member of the group only. */
+/* A volume keeps its files when the pod gets another user, who then has access as a member of the
+ * group only. */
 static bool is_groups_file(const struct sqlite_store *s, int fd)
 {
 	struct stat folder, file;
@@ -23,8 +24,8 @@ static bool is_groups_file(const struct sqlite_store *s, int fd)
 	       fstat(fd, &file) == 0 && file.st_gid == folder.st_gid && !(file.st_mode & S_IRWXO);
 }
 
-/* Makes the file before SQLite opens it, with a mode that lets nobody else read it. SQLite gives the same mode to the files
- * -wal and -shm. */
+/* Makes the file before SQLite opens it, with a mode that lets nobody else read it. SQLite gives
+ * the same mode to the files -wal and -shm. */
 int folder_make_file(const struct sqlite_store *s, const char *name, char why[WHY_SIZE])
 {
 	char *path = mem_printf("%s/%s", s->folder, name);
@@ -98,7 +99,8 @@ int folder_check_new(const struct sqlite_store *s, const char *condition, char w
 	return -1;
 }
 
-/* Runs before any file is created or opened: SQLite deletes the write-ahead log of an empty database, which may be all that is left. */
+/* Runs before any file is created or opened: SQLite deletes the write-ahead log of an empty
+ * database, which may be all that is left. */
 static int check_state_file(const struct sqlite_store *s, char why[WHY_SIZE])
 {
 	int64_t size_bytes = sqlite_file_bytes(s, "state.db");

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The results of one log file in memory, indexed by bucket (staged.h) and by sequence number. Nothing here locks, or has input or output. */
+/* The results of one log file in memory, indexed by bucket (staged.h) and by sequence number.
+ * Nothing here locks, or has input or output. */
 #ifndef QUORATE_STORE_SQLITE_HEAD_H
 #define QUORATE_STORE_SQLITE_HEAD_H
 
@@ -20,12 +21,13 @@ struct head {
 	} * range;                           /* sorted */
 	size_t n_ranges, room_ranges;
 	int64_t first_row, last_row;
-	int64_t first_wall_ms,
-		last_wall_ms; /* the arrival times of the first and of the latest result */
+	/* The arrival times of the first and of the latest result. */
+	int64_t first_wall_ms, last_wall_ms;
 };
 
 void head_clear(struct head *h);
-/* Copies R, unless H has that result. SOURCE is the number of its probe and boot in the table ident. */
+/* Copies R, unless H has that result. SOURCE is the number of its probe and boot in the table
+ * ident. */
 void head_add(struct head *h, const struct chunk_record *r, int64_t source, int bucket);
 bool head_has(const struct head *h, int64_t source, int64_t sequence);
 bool head_has_source(const struct head *h, int64_t source);

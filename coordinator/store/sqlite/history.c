@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The history of a monitor: its roll-ups and the results that are not rolled up yet, read from one snapshot. */
+/* The history of a monitor: its roll-ups and the results that are not rolled up yet, read from one
+ * snapshot. */
 #include "coordinator/store/history_steps.h"
 #include "coordinator/store/sqlite/sqlite.h"
 #include "quorate/limits.h"
@@ -8,7 +9,8 @@
 
 typedef void (*row_fn)(struct history *h, sqlite3_stmt *row);
 
-/* Calls FN for each row of SQL. Parameters: ?1 is the monitor, ?2 and ?3 are the limits FROM and TO. */
+/* Calls FN for each row of SQL. Parameters: ?1 is the monitor, ?2 and ?3 are the limits FROM and
+ * TO. */
 static int each_row(
 	sqlite3 *db, const char *sql, struct history *h, int64_t from, int64_t to, row_fn fn)
 {

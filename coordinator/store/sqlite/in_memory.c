@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * The store "memory:", for tests and trials: both databases of the SQLite backend in memory. No file is written, and everything
- * is lost with the process. Only the newest results are kept, and they are neither packed nor summed up.
+ * The store "memory:", for tests and trials: both databases of the SQLite backend in memory. No
+ * file is written, and everything is lost with the process. Only the newest results are kept, and
+ * they are neither packed nor summed up.
  *
- * A database in memory has no write-ahead log, so its reader and its writer share one connection. Each holds the connection's
- * mutex for a whole query or transaction, so readers see only what was committed. The writer of results reads the regions of
- * probes: the mutex of results is taken before that of state.
+ * A database in memory has no write-ahead log, so its reader and its writer share one connection.
+ * Each holds the connection's mutex for a whole query or transaction, so readers see only what was
+ * committed. The writer of results reads the regions of probes: the mutex of results is taken
+ * before that of state.
  */
 #include "coordinator/store/sqlite/sqlite.h"
 

@@ -10,7 +10,8 @@
 
 #define BLOCK_SEQUENCES 4096
 
-/* Which sequence numbers of a source are packed, for a block of them. The table packed gets them as ranges. */
+/* Which sequence numbers of a source are packed, for a block of them. The table packed gets them as
+ * ranges. */
 struct block {
 	UT_hash_handle hh;
 	struct block_key {
@@ -162,7 +163,8 @@ static int put_ranges(struct sqlite_load *load, const struct block *block)
 
 /* ---- the end */
 
-/* A probe may have repeated a result that is packed. New results get higher numbers than all packed ones. */
+/* A probe may have repeated a result that is packed. New results get higher numbers than all packed
+ * ones. */
 #define CONTINUE_NUMBERS                                                                                  \
 	"DELETE FROM result WHERE sequence <= (SELECT last FROM packed p WHERE p.source = result.source " \
 	"AND first <= sequence ORDER BY first DESC LIMIT 1); "                                            \
@@ -173,7 +175,8 @@ static int put_ranges(struct sqlite_load *load, const struct block *block)
 	"(SELECT seq FROM sqlite_sequence WHERE name = 'result')); "                                      \
 	"UPDATE roll SET top = done, reached = done"
 
-/* The arrival times of results are unknown. An hour of packs gets the highest number that no later pack has, so retention removes none of them early. */
+/* The arrival times of results are unknown. An hour of packs gets the highest number that no later
+ * pack has, so retention removes none of them early. */
 #define PACKS_RECEIVED                                                                                 \
 	"REPLACE INTO received SELECT min(wall_ms, ?1 - 1), coalesce(min(low) OVER (ORDER BY wall_ms " \
 	"ROWS BETWEEN 1 FOLLOWING AND UNBOUNDED FOLLOWING) - 1, max(high) OVER ()) FROM "              \

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The numbers that stand for long keys in results.db; they are rows of the table ident. Each result needs two, so the writer remembers them. */
+/* The numbers that stand for long keys in results.db; they are rows of the table ident. Each result
+ * needs two, so the writer remembers them. */
 #include "coordinator/store/sqlite/sqlite.h"
 
 #include "proto/base/grow.h"

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Packed results. When results are summed up, those of one monitor are packed together in the same transaction: from then on the
- * pack is what readers see. The rows stay for an hour after the results came, and are removed in the order of their numbers, which
- * costs least. What remains of them besides the packs are ranges of sequence numbers, so that a probe's repeat is still known.
+ * Packed results. When results are summed up, those of one monitor are packed together in the same
+ * transaction: from then on the pack is what readers see. The rows stay for an hour after the
+ * results came, and are removed in the order of their numbers, which costs least. What remains of
+ * them besides the packs are ranges of sequence numbers, so that a probe's repeat is still known.
  */
 #include "coordinator/store/pack/pack.h"
 #include "coordinator/store/sqlite/sqlite.h"

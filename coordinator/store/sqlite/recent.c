@@ -14,20 +14,24 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* A head grows with the number of monitors, so that a staged row has some dozen results at every size. */
+/* A head grows with the number of monitors, so that a staged row has some dozen results at every
+ * size. */
 #define HEAD_MIN_BYTES     ((size_t)512 << 10)
 #define HEAD_MONITOR_BYTES 320
 #define HEAD_MAX_BYTES     ((size_t)64 << 20)
-/* Each commit stages more than it adds, but only some milliseconds of work, because its receipts wait meanwhile. */
+/* Each commit stages more than it adds, but only some milliseconds of work, because its receipts
+ * wait meanwhile. */
 #define STAGE_BYTES        ((size_t)512 << 10)
 #define STAGE_RESULT_BYTES 1024
-/* Results are packed only at this age, so that packing does not slow down a coordinator that has started late in the hour. */
+/* Results are packed only at this age, so that packing does not slow down a coordinator that has
+ * started late in the hour. */
 #define PACK_AGE_MS (HOUR_S * 1000 / 2)
 #define FEW_RESULTS 36000 /* an hour of 200 monitors */
 
 const char *const recent_suffixes[RECENT_FILE_COUNT] = {"-log", "-log.old", "-recent"};
 
-/* The writer holds the lock to change a head, and readers to copy from one. Nobody waits for the disk meanwhile. */
+/* The writer holds the lock to change a head, and readers to copy from one. Nobody waits for the
+ * disk meanwhile. */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 /* ---- heads */
@@ -98,8 +102,9 @@ static int find_last_row(struct sqlite_store *s, int64_t *out)
 }
 
 /*
- * Removes the results that are already stored from the *N arrivals in A, and numbers the others. A result keeps its row if that is still unused.
- * The transaction writes nothing, unless a source or monitor is new.
+ * Removes the results that are already stored from the *N arrivals in A, and numbers the others. A
+ * result keeps its row if that is still unused. The transaction writes nothing, unless a source or
+ * monitor is new.
  */
 static int admit(struct sqlite_store *s, struct arrival *a, size_t *n)
 {
@@ -143,7 +148,8 @@ static void close_log(struct recent *r)
 	r->is_open = false;
 }
 
-/* Cuts off what a crash has left of a chunk. False also if somebody has deleted or shortened the file. */
+/* Cuts off what a crash has left of a chunk. False also if somebody has deleted or shortened the
+ * file. */
 static bool open_log(struct sqlite_store *s)
 {
 	struct recent *r = &s->recent;
@@ -165,8 +171,8 @@ static bool write_log(struct sqlite_store *s, const struct arrival *a, size_t n)
 	size_t size_bytes = 0;
 	bool ok = open_log(s);
 
-	buf_init(
-		&records, CHUNK_MAX_BYTES / 2); /* a staged row adds others to the largest record */
+	/* A staged row adds others to the largest record. */
+	buf_init(&records, CHUNK_MAX_BYTES / 2);
 	for (size_t i = 0; ok && i < n; i++)
 		ok = chunk_put_record(&records, &a[i].record) == 0;
 	uint8_t *chunk = ok ? chunk_encode(&r->codec, &records, &size_bytes) : NULL;
@@ -272,7 +278,8 @@ static int publish(struct sqlite_store *s, char why[WHY_SIZE])
 	return SQLITE_OK;
 }
 
-/* Does the next transaction for the frozen head. Without such a head, the active one is frozen first. */
+/* Does the next transaction for the frozen head. Without such a head, the active one is frozen
+ * first. */
 static int stage(struct sqlite_store *s, size_t size_bytes, char why[WHY_SIZE])
 {
 	struct recent *r = &s->recent;
@@ -386,7 +393,8 @@ void recent_open(struct sqlite_store *s)
 		log_warning("store.recent_unreadable error=%s", log_quote(why));
 }
 
-/* A stop leaves no log, so that the next start is quick. If time permits, it also leaves the results as older versions read them. */
+/* A stop leaves no log, so that the next start is quick. If time permits, it also leaves the
+ * results as older versions read them. */
 void recent_close(struct sqlite_store *s)
 {
 	struct recent *r = &s->recent;

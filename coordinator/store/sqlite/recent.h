@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: MIT
 /*
- * How a result gets into results.db. As a row it would cost 5 to 20 kB of writes, so it takes three steps in bulk instead:
+ * How a result gets into results.db. As a row it would cost 5 to 20 kB of writes, so it takes three
+ * steps in bulk instead:
  *
- * 1. A commit appends its results to the log, results.db-log, and keeps them in memory, in the active head. Like SQLite's own log,
- *    the file survives kill -9 and is not synced.
- * 2. A head that is full, or whose hour is over, is frozen: its file becomes results.db-log.old, and its results are written to the table
- *    staged (staged.h). The file is deleted when they are safe on the disk.
+ * 1. A commit appends its results to the log, results.db-log, and keeps them in memory, in the
+ *    active head. Like SQLite's own log, the file survives kill -9 and is not synced.
+ * 2. A head that is full, or whose hour is over, is frozen: its file becomes results.db-log.old,
+ *    and its results are written to the table staged (staged.h). The file is deleted when they are
+ *    safe on the disk.
  * 3. When their hour is over, staged results are summed up and packed.
  *
- * A start reads both files. It skips the results whose source and sequence number results.db has, as a commit does. So a crash at any
- * point repeats none, and an older version may run in between.
+ * A start reads both files. It skips the results whose source and sequence number results.db has,
+ * as a commit does. So a crash at any point repeats none, and an older version may run in between.
  *
- * All functions are for the writer of results, except those of a view. Those with WHY return SQLite's code, and set WHY on failure.
+ * All functions are for the writer of results, except those of a view. Those with WHY return
+ * SQLite's code, and set WHY on failure.
  */
 #ifndef QUORATE_STORE_SQLITE_RECENT_H
 #define QUORATE_STORE_SQLITE_RECENT_H
@@ -24,7 +27,8 @@
 
 #define RECENT_DAMAGED "results.damaged-log" /* a copy of a damaged log or chunk */
 
-/* Results move from the first file to the second and then into the database, so a backup that reads in this order misses none. */
+/* Results move from the first file to the second and then into the database, so a backup that reads
+ * in this order misses none. */
 enum recent_file { RECENT_ACTIVE, RECENT_FROZEN, RECENT_LEGACY, RECENT_FILE_COUNT };
 extern const char *const recent_suffixes[RECENT_FILE_COUNT];
 
@@ -50,13 +54,16 @@ void recent_open(struct sqlite_store *s);
 void recent_close(struct sqlite_store *s);
 /* Precedes the commit of N results: does as much of step 2 as keeps the heads from growing. */
 MUST_CHECK int recent_make_room(struct sqlite_store *s, size_t n, char why[WHY_SIZE]);
-/* Stores B. False: B has more than results, or the log has failed; the caller has to flush, and to commit B to the database. */
+/* Stores B. False: B has more than results, or the log has failed; the caller has to flush, and to
+ * commit B to the database. */
 bool recent_append(struct sqlite_store *s, const struct store_batch *b);
 /* Stages both heads. It precedes each insertion into the table result. */
 MUST_CHECK int recent_flush(struct sqlite_store *s, char why[WHY_SIZE]);
-/* Does one transaction of step 2 or 3, if one is due or if the caller is IN_HASTE. Returns SQLite's code; SQLITE_DONE: none was due. */
+/* Does one transaction of step 2 or 3, if one is due or if the caller is IN_HASTE. Returns SQLite's
+ * code; SQLITE_DONE: none was due. */
 int recent_advance(struct sqlite_store *s, int64_t now_wall_ms, bool is_urgent);
-/* Makes rows or packs of all results, which older versions and the export read. That takes minutes in a large installation. */
+/* Makes rows or packs of all results, which older versions and the export read. That takes minutes
+ * in a large installation. */
 MUST_CHECK int recent_settle(struct sqlite_store *s, char why[WHY_SIZE]);
 /* The arrival time of the oldest result that is neither a row nor packed; 0: there is none. */
 int64_t recent_oldest_wall_ms(const struct sqlite_store *s);
@@ -78,21 +85,25 @@ void recent_copy_heads(
 struct recent_files {
 	struct buf content[RECENT_FILE_COUNT]; /* empty if the file is missing */
 };
-/* Reads the files beside the database at PATH. Returns 0, or -1 and WHY. The caller clears OUT in both cases. */
+/* Reads the files beside the database at PATH. Returns 0, or -1 and WHY. The caller clears OUT in
+ * both cases. */
 MUST_CHECK int recent_files_read(struct recent_files *out, const char *path, char why[WHY_SIZE]);
 void recent_files_clear(struct recent_files *files);
 /* Adds the number of intact results in one file to *N. Returns whether the file is undamaged. */
 bool recent_files_count(const struct recent_files *files, enum recent_file which, int64_t *n);
 /* Reads the files of S, unless that is done. */
 MUST_CHECK int recent_load(struct sqlite_store *s, char why[WHY_SIZE]);
-/* Adds the results of FILES to DB, which no store uses. THOROUGH: as recent_settle(); otherwise results stay staged if they are many. */
+/* Adds the results of FILES to DB, which no store uses. THOROUGH: as recent_settle(); otherwise
+ * results stay staged if they are many. */
 MUST_CHECK int recent_files_merge(
 	sqlite3 *db, const struct recent_files *files, bool thorough, char why[WHY_SIZE]);
-/* Logs that BYTES of FILE are damaged, and keeps them as RECENT_DAMAGED, which is reported until the operator removes it. */
+/* Logs that BYTES of FILE are damaged, and keeps them as RECENT_DAMAGED, which is reported until
+ * the operator removes it. */
 void recent_note_damage(
 	const struct sqlite_store *s, const char *file, const void *bytes, size_t size_bytes);
 
-/* ---- recent_view.c: the results of one monitor in the heads and in the table staged, for the reader */
+/* ---- recent_view.c: the results of one monitor in the heads and in the table staged, for the
+ * reader */
 
 struct recent_view {
 	sqlite3 *db;
@@ -107,7 +118,8 @@ struct recent_reader {
 	bool (*has_enough)(void *arg, int64_t to_wall_ms);
 	void *arg;
 };
-/* Opens V and begins a transaction, which together contain each result exactly once. The caller closes and ends them, also after a failure. */
+/* Opens V and begins a transaction, which together contain each result exactly once. The caller
+ * closes and ends them, also after a failure. */
 MUST_CHECK int recent_view_open(
 	struct recent_view *v, struct sqlite_store *s, const struct id *monitor);
 /* A damaged chunk is left out, as a damaged pack is. */

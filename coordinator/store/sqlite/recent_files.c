@@ -77,8 +77,9 @@ static void check_log(
 }
 
 /*
- * 0.5.0 packed its log as if the records were rows. If it was interrupted, the records of that pass keep their numbers, which tell
- * whether they are packed. All others are numbered again, since an older version may have run meanwhile.
+ * 0.5.0 packed its log as if the records were rows. If it was interrupted, the records of that pass
+ * keep their numbers, which tell whether they are packed. All others are numbered again, since an
+ * older version may have run meanwhile.
  */
 static int insert_legacy(struct sqlite_store *s, struct chunk_cursor *log)
 {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A view copies from the heads before its transaction begins, and skips the results that the writer has published in between. */
+/* A view copies from the heads before its transaction begins, and skips the results that the writer
+ * has published in between. */
 #include "coordinator/store/sqlite/sqlite.h"
 
 #include "proto/base/mem.h"

@@ -6,9 +6,10 @@
 #define PRUNE_PACKS 20
 
 /*
- * The number up to which all results came before CUTOFF_WALL_MS; 0: none did. Old results can have high numbers: after a clock was behind,
- * or when a log is read after an older version has run. They wait for the younger ones before them. Of the times in the future only the
- * first counts, or a clock that was years ahead would stop the retention. The plus signs choose the index by number.
+ * The number up to which all results came before CUTOFF_WALL_MS; 0: none did. Old results can have
+ * high numbers: after a clock was behind, or when a log is read after an older version has run.
+ * They wait for the younger ones before them. Of the times in the future only the first counts, or
+ * a clock that was years ahead would stop the retention. The plus signs choose the index by number.
  */
 static int64_t age_limit(sqlite3 *db, int64_t cutoff_wall_ms, int64_t now_wall_ms)
 {
@@ -21,7 +22,8 @@ static int64_t age_limit(sqlite3 *db, int64_t cutoff_wall_ms, int64_t now_wall_m
 		step_wall_ms, step_wall_ms, (long long)now_wall_ms, step_wall_ms);
 }
 
-/* A pack has results of an hour, and their sources are needed as long as its newest result is kept. So sources are removed two hours later. */
+/* A pack has results of an hour, and their sources are needed as long as its newest result is kept.
+ * So sources are removed two hours later. */
 static int64_t unused_limit(sqlite3 *db, const struct expiry *expiry)
 {
 	return age_limit(db, expiry->results_wall_ms - 2 * HOUR_S * 1000, expiry->now_wall_ms);
@@ -124,8 +126,8 @@ static bool has_recent_to_remove(
 	return oldest_wall_ms > 0 && (too_large || oldest_wall_ms < expiry->results_wall_ms);
 }
 
-/* Removes some old results. A failure is ignored here, because the next commit reports it. Removing rows needs some space,
- * too, so on a full disk the reserve is used for it. */
+/* Removes some old results. A failure is ignored here, because the next commit reports it. Removing
+ * rows needs some space, too, so on a full disk the reserve is used for it. */
 static bool prune_results(struct sqlite_store *s, const struct expiry *expiry)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];

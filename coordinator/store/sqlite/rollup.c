@@ -43,13 +43,15 @@ static const char *const roll_sql[ROLL_STATEMENT_COUNT] = {
 	[ROLL_PACK_ADD] =
 		"INSERT INTO pack(monitor, from_wall_ms, to_wall_ms, last_id, n, content) "
 		"VALUES(?1, ?2, ?3, ?4, ?5, ?6)",
-	/* Consecutive sequence numbers have the same difference from their row numbers, which groups them into ranges. */
+	/* Consecutive sequence numbers have the same difference from their row numbers, which
+	 * groups them into ranges. */
 	[ROLL_RANGES] =
 		"SELECT source, min(sequence), max(sequence), max(id) FROM "
 		"(SELECT source, sequence, id, sequence - row_number() OVER "
 		"(PARTITION BY source ORDER BY sequence) AS range FROM result WHERE id <= ?1) "
 		"GROUP BY source, range",
-	/* Rows that were staged are noted twice. No range may lie inside another, because a search reads only the nearest one. */
+	/* Rows that were staged are noted twice. No range may lie inside another, because a search
+	 * reads only the nearest one. */
 	[ROLL_RANGE_ABSORB] =
 		"DELETE FROM packed WHERE source = ?1 AND first > ?2 AND first <= ?3 AND last <= ?3",
 	[ROLL_RANGE_EXTEND] =
@@ -76,7 +78,8 @@ int sqlite_add_place(struct sqlite_store *s, const struct id *probe)
 	return sqlite_finish(stmt);
 }
 
-/* For results that were stored before there was a table of places. A failure is ignored: these results have no region then. */
+/* For results that were stored before there was a table of places. A failure is ignored: these
+ * results have no region then. */
 void sqlite_add_places(struct sqlite_store *s)
 {
 	sqlite3_stmt *stmt = NULL;
@@ -119,7 +122,8 @@ static struct bin *bin_of(struct bin **bins, int64_t monitor, const struct packe
 	return bin;
 }
 
-/* The number of the row that FIND gives for what is bound to ?1 and ?2 of both statements; ADD makes it if it is missing. */
+/* The number of the row that FIND gives for what is bound to ?1 and ?2 of both statements; ADD
+ * makes it if it is missing. */
 static int find_or_add(struct sqlite_store *s, sqlite3_stmt *find, sqlite3_stmt *add, int64_t *out)
 {
 	int rc = sqlite3_step(find);
@@ -280,8 +284,9 @@ int sqlite_roll_up_results(struct sqlite_store *s, int64_t monitor,
 }
 
 /*
- * ---- a pass over all monitors. The results up to `done` are summed up. During a pass, those of monitors before `monitor` are
- * summed up to `top`, and those of this monitor up to `reached`. Between two passes `top` is `done`, and `monitor` is 0.
+ * ---- a pass over all monitors. The results up to `done` are summed up. During a pass, those of
+ * monitors before `monitor` are summed up to `top`, and those of this monitor up to `reached`.
+ * Between two passes `top` is `done`, and `monitor` is 0.
  */
 
 struct pass {

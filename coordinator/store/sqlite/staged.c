@@ -7,7 +7,8 @@
 #include <stdlib.h>
 
 #define ROW_BYTES (128 << 10) /* of records; the last one may exceed this */
-/* The limits of one transaction. An hour of a bucket fits if five regions check each monitor every minute. */
+/* The limits of one transaction. An hour of a bucket fits if five regions check each monitor every
+ * minute. */
 #define STEP_RESULTS 10000
 #define STEP_BYTES   (16 << 20)
 
@@ -22,7 +23,8 @@ bool staged_exists(sqlite3 *db)
 	       0;
 }
 
-/* The trigger also keeps an older version from removing the number by which a monitor's bucket is found. */
+/* The trigger also keeps an older version from removing the number by which a monitor's bucket is
+ * found. */
 int staged_create(sqlite3 *db)
 {
 	return sqlite_runf(db,
@@ -90,7 +92,8 @@ int staged_write(struct sqlite_store *s, const struct head *h, int *bucket, size
 	return rc;
 }
 
-/* The numbers of the results are taken from those of the table result, so that no version gives one of them to a row. */
+/* The numbers of the results are taken from those of the table result, so that no version gives one
+ * of them to a row. */
 int staged_publish(struct sqlite_store *s, const struct head *h)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];
@@ -163,8 +166,8 @@ static int remove_oldest_rows(
 		rc = SQLITE_OK;
 	}
 	sqlite3_finalize(rows);
-	if (rc == SQLITE_OK ||
-		rc == SQLITE_DONE) /* callers know of a row, and would try forever if the index lacked it */
+	/* callers know of a row, and would try forever if the index lacked it */
+	if (rc == SQLITE_OK || rc == SQLITE_DONE)
 		rc = last_id == 0 ? SQLITE_CORRUPT
 				  : sqlite_runf(db, "DELETE FROM %s AND id <= %lld", which,
 					    (long long)last_id);

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * The table staged of results.db: the results between the log (recent.h) and their packs. A row has a chunk of results of one bucket,
- * which is a group of monitors with neighboring numbers. With a row for each monitor, a large installation would write one for each result.
+ * The table staged of results.db: the results between the log (recent.h) and their packs. A row has
+ * a chunk of results of one bucket, which is a group of monitors with neighboring numbers. With a
+ * row for each monitor, a large installation would write one for each result.
  *
- * A head is written in several short transactions. Its rows count only once the last one has published them in the table staging, and
- * has noted their sequence numbers in the table packed. The transaction that packs a row deletes it. So a result is always in one place.
+ * A head is written in several short transactions. Its rows count only once the last one has
+ * published them in the table staging, and has noted their sequence numbers in the table packed.
+ * The transaction that packs a row deletes it. So a result is always in one place.
  *
- * The tables are no step of the schema, so that 0.5.0 and older still open the file. These versions ignore them.
- * The functions are for the writer of results, within its transaction. Those that can fail return SQLite's code.
+ * The tables are no step of the schema, so that 0.5.0 and older still open the file. These versions
+ * ignore them. The functions are for the writer of results, within its transaction. Those that can
+ * fail return SQLite's code.
  */
 #ifndef QUORATE_STORE_SQLITE_STAGED_H
 #define QUORATE_STORE_SQLITE_STAGED_H
@@ -38,7 +41,8 @@ MUST_CHECK int staged_publish(struct sqlite_store *s, const struct head *h);
 bool staged_oldest(sqlite3 *db, int *bucket, int64_t *received_wall_ms);
 /* Counts the results, but stops once they are more than MAX. */
 int64_t staged_count(sqlite3 *db, int64_t max);
-/* Sums up and packs some thousand results of BUCKET, except those that came in OPEN_HOUR (since 1970; -1: none). */
+/* Sums up and packs some thousand results of BUCKET, except those that came in OPEN_HOUR (since
+ * 1970; -1: none). */
 MUST_CHECK int staged_pack(struct sqlite_store *s, int bucket, int64_t open_hour);
 /* Packs all results of the bucket of MONITOR. */
 MUST_CHECK int staged_pack_monitor(struct sqlite_store *s, const struct id *monitor);

@@ -113,7 +113,8 @@ static const void *column_bytes(const void *row, int column, size_t *size_bytes)
 
 /* clang-format off */
 static const struct sql_dialect dialect = {
-	/* The number of an event is the number of its row: SQLite takes the next one. Nobody may delete the newest event. */
+	/* The number of an event is the number of its row: SQLite takes the next one. Nobody may
+	 * delete the newest event. */
 	.write[OP_EVENT][0] =
 		"INSERT INTO event(type, alert, wall_ms, document, organization) "
 		"VALUES($1, $2, $3, $4, $5)",
@@ -124,12 +125,14 @@ static const struct sql_dialect dialect = {
 		"json_extract(document, '$.comments'), json_extract(document, '$.past_acts'), "
 		"json_extract(document, '$.acknowledged_by'), json_extract(document, '$.closed_by'), "
 		"json_extract(document, '$.reopened_by')) NOT NULL",
-	.write[OP_MIN_VERSION][0] = "", /* a pragma has no parameters: see sqlite_require_version() */
+	/* A pragma has no parameters: see sqlite_require_version(). */
+	.write[OP_MIN_VERSION][0] = "",
 	.write[OP_BEAT][0] = "UPDATE beat SET wall_s = $1",
 	.write[OP_SPANS_END][0] =
 		"UPDATE span SET to_wall_s = max(from_wall_s, (SELECT wall_s FROM beat)) "
 		"WHERE to_wall_s IS NULL",
-	/* The lines become a JSON array. Backslashes are replaced first, so that only a line break matches \n. */
+	/* The lines become a JSON array. Backslashes are replaced first, so that only a line break
+	 * matches \n. */
 	.in_scope = "organization IN (SELECT value FROM json_each('[' || replace(replace("
 		"json_quote($1), '\\\\', '\\u005c'), '\\n', '\",\"') || ']'))",
 	.has_case_id = "case_id = $1",

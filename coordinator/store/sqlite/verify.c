@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Reads both databases, see verifier.h. Each table of results.db has a transaction of its own, so that the log can be reused between them. */
+/* Reads both databases, see verifier.h. Each table of results.db has a transaction of its own, so
+ * that the log can be reused between them. */
 #include "coordinator/store/sqlite/sqlite.h"
 #include "coordinator/store/verifier.h"
 
@@ -32,7 +33,8 @@ static void note_damage(const struct scan *scan, const char *table)
 		table);
 }
 
-/* Finalizes STMT, whose last step has returned RC. -1: it has failed for another reason than damage. */
+/* Finalizes STMT, whose last step has returned RC. -1: it has failed for another reason than
+ * damage. */
 static int end_statement(const struct scan *scan, sqlite3_stmt *stmt, int rc, const char *table)
 {
 	int code = rc & 0xff;
@@ -44,8 +46,8 @@ static int end_statement(const struct scan *scan, sqlite3_stmt *stmt, int rc, co
 }
 
 /*
- * The pages of TABLE and of its indexes; NULL: all pages. In state.db, the indexes are also compared
- * with their tables, because a wrong entry hides an object, an open alert or a message.
+ * The pages of TABLE and of its indexes; NULL: all pages. In state.db, the indexes are also
+ * compared with their tables, because a wrong entry hides an object, an open alert or a message.
  */
 static int check_pages(const struct scan *scan, const char *table)
 {
@@ -86,7 +88,8 @@ static int check_tables(const struct scan *scan)
 	return rc;
 }
 
-/* Only a check of the whole file finds pages that no table refers to. The checks of single tables then name the damaged one. */
+/* Only a check of the whole file finds pages that no table refers to. The checks of single tables
+ * then name the damaged one. */
 static int check_state_file(const struct scan *scan)
 {
 	int rc = check_pages(scan, NULL);
@@ -100,7 +103,8 @@ static int check_state_file(const struct scan *scan)
 	return 0;
 }
 
-/* SQLite cannot see damage inside of a value. SQL gives a key and a value of some rows after the key ?1. */
+/* SQLite cannot see damage inside of a value. SQL gives a key and a value of some rows after the
+ * key ?1. */
 static int check_values(const struct scan *scan, const char *table, const char *sql)
 {
 	int rc = 0;
