@@ -48,7 +48,7 @@ static int by_organization_and_name(const void *a, const void *b)
 }
 
 /* By organization and name, so that two exports differ only where monitors do. */
-static json_t *sorted(const json_t *items, const char *organization)
+static json_t *monitors_for_export(const json_t *items, const char *organization)
 {
 	size_t n = 0, room = json_array_size(items), i;
 	struct entry *each = mem_array(room + 1, sizeof(*each));
@@ -68,7 +68,7 @@ static json_t *sorted(const json_t *items, const char *organization)
 /* ---- other objects */
 
 /* Notes which of the lists in OBJECTS are missing from a file with only monitors. */
-static void note_left_out(struct cli *cli, json_t *objects)
+static void suggest_all_option(struct cli *cli, json_t *objects)
 {
 	char *lists = NULL;
 	const char *name;
@@ -119,8 +119,8 @@ static void note_omissions(struct cli *cli, const json_t *omissions)
 	cli_note(cli, "  results, alerts, past maintenance, the audit log and coordinator.yml");
 }
 
-/* A file of monitors does not need the other objects, and an older coordinator cannot export them:
- * then *OBJECTS is NULL. */
+/* Fetches the objects other than monitors. If that fails, as with an older coordinator, *OBJECTS
+ * is NULL, which is an error only with ALL. */
 static int fetch_objects(
 	struct client *client, const char *organization, bool all, json_t **objects)
 {
@@ -159,7 +159,7 @@ static int command_export(struct cli *cli, const struct args *args)
 	}
 	omissions = json_incref(json_object_get(objects, "omissions"));
 	json_object_del(objects, "omissions");
-	monitors = sorted(value_at(list, "items"), organization);
+	monitors = monitors_for_export(value_at(list, "items"), organization);
 	file = all ? whole_file(objects, monitors) : json_pack("{s:O}", "monitors", monitors);
 	if (cli->json)
 		cli_print_json(cli, file);
@@ -168,7 +168,7 @@ static int command_export(struct cli *cli, const struct args *args)
 	if (all)
 		note_omissions(cli, omissions);
 	else
-		note_left_out(cli, objects);
+		suggest_all_option(cli, objects);
 	json_decref(omissions);
 	json_decref(file);
 	json_decref(monitors);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* quorate person: the people who are notified, and what is stored about anybody. */
+/* quorate person: lists and tests recipients, and exports or erases a person's data. */
 #include "cli/commands/change.h"
 #include "cli/commands/receivers.h"
 #include "proto/base/buf.h"

@@ -84,7 +84,7 @@ static int read_token(
 }
 
 /* Returns the headers, which the caller frees. */
-static struct curl_slist *prepare(CURL *curl, const struct discover_source *source,
+static struct curl_slist *set_request_options(CURL *curl, const struct discover_source *source,
 	const char *etag, struct http_sd_response *a)
 {
 	struct curl_slist *headers = curl_slist_append(NULL, "Accept: application/json");
@@ -151,7 +151,8 @@ int reader_http(const struct discover_source *source, struct reader_cache *memor
 	struct http_sd_response a = {.text = texts_add(out, source->http_sd)};
 	CURL *curl = http_request_new(
 		&(struct http_call){.url = source->http_sd, .trusts_ca_directory = true});
-	struct curl_slist *headers = prepare(curl, source, memory->body ? memory->etag : NULL, &a);
+	struct curl_slist *headers =
+		set_request_options(curl, source, memory->body ? memory->etag : NULL, &a);
 	int result = 0;
 
 	if (source->token_file)

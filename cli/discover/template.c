@@ -43,7 +43,7 @@ static bool find_placeholder(const char *text, struct placeholder *out)
 	return *end == '}' && out->word_bytes > 0;
 }
 
-static bool is_word(const struct placeholder *p, const char *word)
+static bool placeholder_is(const struct placeholder *p, const char *word)
 {
 	return (size_t)p->word_bytes == strlen(word) && memcmp(p->word, word, strlen(word)) == 0 &&
 	       (p->name_bytes > 0) == (strcmp(word, "label") == 0);
@@ -51,8 +51,8 @@ static bool is_word(const struct placeholder *p, const char *word)
 
 static bool is_known(const struct placeholder *p)
 {
-	return is_word(p, "address") || is_word(p, "host") || is_word(p, "port") ||
-	       is_word(p, "label");
+	return placeholder_is(p, "address") || placeholder_is(p, "host") ||
+	       placeholder_is(p, "port") || placeholder_is(p, "label");
 }
 
 /* ---- what a placeholder stands for */
@@ -84,11 +84,11 @@ static void add_value(
 {
 	const struct url url = url_split(target->address);
 
-	if (is_word(p, "label"))
+	if (placeholder_is(p, "label"))
 		add_label(out, target, p);
-	else if (is_word(p, "host"))
+	else if (placeholder_is(p, "host"))
 		add(out, url.written_host.at, url.written_host.n);
-	else if (is_word(p, "port"))
+	else if (placeholder_is(p, "port"))
 		add(out, url.port.at ? url.port.at : "", url.port.n);
 	else
 		add(out, target->address, strlen(target->address));
@@ -152,12 +152,12 @@ json_t *template_fill(const json_t *template, const struct discovered_target *ta
 
 /* ---- checking */
 
-struct checking {
+struct template_check {
 	struct problems *problems;
-	json_t *labels; /* those that the template names, with a value for the test */
+	json_t *labels; /* those that the template uses, each with a sample value */
 };
 
-static void check_text(const struct checking *c, const char *text, const char *path)
+static void check_text(const struct template_check *c, const char *text, const char *path)
 {
 	char found[64], hint[HINT_SIZE];
 	struct placeholder p;
@@ -165,7 +165,7 @@ static void check_text(const struct checking *c, const char *text, const char *p
 	for (; *text; text++) {
 		if (!find_placeholder(text, &p))
 			continue;
-		if (is_word(&p, "label")) {
+		if (placeholder_is(&p, "label")) {
 			snprintf(found, sizeof(found), "%.*s", p.name_bytes, p.name);
 			json_object_set_new(c->labels, found, json_string("sample"));
 		} else if (!is_known(&p)) {
@@ -181,7 +181,8 @@ static void check_text(const struct checking *c, const char *text, const char *p
 	}
 }
 
-static void check_placeholders(const struct checking *c, const json_t *value, const char *path)
+static void check_placeholders(
+	const struct template_check *c, const json_t *value, const char *path)
 {
 	char inner[160];
 	const char *name;
@@ -227,7 +228,7 @@ static bool is_fixed(const json_t *value, const struct discovered_target *sample
 }
 
 /* Whether the monitor has no such option, whatever the value is. */
-static bool is_about_name(const struct problem *problem)
+static bool is_unknown_option_error(const struct problem *problem)
 {
 	return strncmp(problem->message, "unknown option", 14) == 0 ||
 	       strncmp(problem->message, "not an option", 13) == 0;
@@ -249,7 +250,7 @@ static void check_monitor(const json_t *template, const struct discovered_target
 	for (size_t i = 0; i < found.n; i++) {
 		const char *inner = found.item[i].path + strlen(path);
 
-		if (is_about_name(&found.item[i]) ||
+		if (is_unknown_option_error(&found.item[i]) ||
 			is_fixed(value_in(template, inner + (*inner == '.')), sample))
 			problems_add(problems, found.item[i].path, "%s", found.item[i].message);
 	}
@@ -258,7 +259,7 @@ static void check_monitor(const json_t *template, const struct discovered_target
 
 void template_check(const json_t *template, const char *path, struct problems *problems)
 {
-	const struct checking c = {problems, json_object()};
+	const struct template_check c = {problems, json_object()};
 	const struct discovered_target sample = {"host.example:443", c.labels};
 	size_t before = problems->total;
 

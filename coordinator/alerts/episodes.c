@@ -217,7 +217,7 @@ static bool stays_in_episode(
 		return false;
 	if (one->incident == 0 && notify_is_pager(a->notify, one->channel))
 		return false;
-	return !deferred_is_too_early(a->notify, one->channel, id_format(&alert->doc.id, id));
+	return !deferred_has_pending_page(a->notify, one->channel, id_format(&alert->doc.id, id));
 }
 
 /* Returns a copy of the history of ALERT with only the recipients that remain in the episode. */

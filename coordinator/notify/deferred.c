@@ -22,7 +22,7 @@ static struct store_message stored_form(const struct deferred *d)
 		.waits_since_wall_ms = clock_wall_ms()};
 }
 
-bool deferred_is_too_early(const struct notify *n, const char *channel, const char *alert)
+bool deferred_has_pending_page(const struct notify *n, const char *channel, const char *alert)
 {
 	const struct channel *c = channel_find(n, channel);
 	const struct delivery_queue *queue = NULL;

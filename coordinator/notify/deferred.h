@@ -20,8 +20,8 @@ bool deferred_add(struct deferred **list, struct notify *notify, struct store_ba
 void deferred_resume(struct deferred *list, struct notify *notify);
 void deferred_discard(struct deferred *list, struct notify *notify);
 void deferred_free(struct deferred *list);
-/* Whether a wake-up for ALERT, an id, still waits for CHANNEL, so that its closing must not be
- * deferred. A reminder only repeats one. */
-bool deferred_is_too_early(const struct notify *n, const char *channel, const char *alert);
+/* Whether a page for the alert with the id ALERT is queued for CHANNEL. Its closing must not be
+ * deferred then. Reminders do not count, since they only repeat a page. */
+bool deferred_has_pending_page(const struct notify *n, const char *channel, const char *alert);
 
 #endif

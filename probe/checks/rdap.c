@@ -37,7 +37,7 @@ static const char *best_url(const json_t *urls)
 	return best;
 }
 
-bool rdap_find(const json_t *directory, const char *domain, char url[URL_MAX_BYTES + 1])
+bool rdap_query_url(const json_t *directory, const char *domain, char url[URL_MAX_BYTES + 1])
 {
 	const json_t *service, *entry;
 	const char *found = NULL;

@@ -15,7 +15,7 @@
 
 /* Writes the query URL for DOMAIN to URL. DIRECTORY is the list of all servers; one with https
  * is preferred. Returns false if the list has no server for the domain's suffix. */
-bool rdap_find(const json_t *directory, const char *domain, char url[URL_MAX_BYTES + 1]);
+bool rdap_query_url(const json_t *directory, const char *domain, char url[URL_MAX_BYTES + 1]);
 
 /* Returns false if ANSWER is not about a domain. */
 bool rdap_read(const json_t *answer, struct registration *out);

@@ -257,9 +257,9 @@ static void query_registry(struct registration_check *d, const json_t *directory
 {
 	char url[URL_MAX_BYTES + 1];
 	if (d->registrable != NULL && d->registrable != d->domain &&
-		rdap_find(directory, d->registrable, url))
+		rdap_query_url(directory, d->registrable, url))
 		d->fallback_url = mem_strdup(url);
-	if (rdap_find(directory, d->domain, url))
+	if (rdap_query_url(directory, d->domain, url))
 		fetch(d, STAGE_REGISTRY, mem_strdup(url));
 	else
 		query_whois(d);

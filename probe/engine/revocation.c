@@ -89,7 +89,7 @@ static bool start_downloads(const struct check *check)
 		const char *url = crl_source_begin(source, now_ms);
 		if (url != NULL)
 			download(check, source, url);
-		expected |= crl_source_is_expected(source);
+		expected |= crl_source_is_loading_without_failure(source);
 	}
 	return expected;
 }

@@ -33,7 +33,7 @@ size_t spool_header(char out[SPOOL_HEADER_MAX], const char *probe)
 
 int spool_record_add(struct buf *b, const char *text, size_t size_bytes)
 {
-	uint8_t head[SPOOL_RECORD_HEAD];
+	uint8_t head[SPOOL_RECORD_HEADER_BYTES];
 	if (size_bytes == 0 || size_bytes > SPOOL_TEXT_MAX ||
 		size_bytes + sizeof head > b->max_bytes - b->size_bytes)
 		return -1;
@@ -47,17 +47,18 @@ int spool_record_add(struct buf *b, const char *text, size_t size_bytes)
 
 bool spool_record_next(const char *data, size_t size_bytes, size_t *at, struct spool_record *out)
 {
-	if (*at > size_bytes || size_bytes - *at <= SPOOL_RECORD_HEAD)
+	if (*at > size_bytes || size_bytes - *at <= SPOOL_RECORD_HEADER_BYTES)
 		return false;
 	const char *head = data + *at;
 	size_t length = get_u32(head);
-	if (length == 0 || length > SPOOL_TEXT_MAX || length > size_bytes - *at - SPOOL_RECORD_HEAD)
+	if (length == 0 || length > SPOOL_TEXT_MAX ||
+		length > size_bytes - *at - SPOOL_RECORD_HEADER_BYTES)
 		return false;
 	*out = (struct spool_record){.at = *at,
-		.text = head + SPOOL_RECORD_HEAD,
+		.text = head + SPOOL_RECORD_HEADER_BYTES,
 		.size_bytes = length,
 		.stored = head[SPOOL_STATE_AT] == SPOOL_STATE_STORED};
 	out->damaged = get_u32(head + 4) != crc_of(head, out->text, length);
-	*at += SPOOL_RECORD_HEAD + length;
+	*at += SPOOL_RECORD_HEADER_BYTES + length;
 	return true;
 }

@@ -20,12 +20,12 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define SPOOL_HEADER_MAX   (NAME_MAX_BYTES + 24)
-#define SPOOL_RECORD_HEAD  9
-#define SPOOL_STATE_AT     8 /* offset in a record */
-#define SPOOL_STATE_WAITS  'w'
-#define SPOOL_STATE_STORED 'x' /* differs from 'w' in four bits */
-#define SPOOL_TEXT_MAX     MESSAGE_MAX_BYTES
+#define SPOOL_HEADER_MAX          (NAME_MAX_BYTES + 24)
+#define SPOOL_RECORD_HEADER_BYTES 9
+#define SPOOL_STATE_AT            8 /* offset in a record */
+#define SPOOL_STATE_WAITS         'w'
+#define SPOOL_STATE_STORED        'x' /* differs from 'w' in four bits */
+#define SPOOL_TEXT_MAX            MESSAGE_MAX_BYTES
 
 /* Writes the first line of PROBE's segments. Returns its length. */
 size_t spool_header(char out[SPOOL_HEADER_MAX], const char *probe);

@@ -157,8 +157,8 @@ static void examine(struct cert_check *check, X509_STORE_CTX *ctx)
 		cert_chain_end(dates.first, &check->facts);
 	const STACK_OF(X509) *chain = X509_STORE_CTX_get0_chain(ctx);
 	if (sk_X509_num(chain) > 1)
-		crl_cache_make_question(certs->crls, sk_X509_value(chain, 0),
-			sk_X509_value(chain, 1), clock_now_ms(), &check->crl);
+		crl_cache_make_query(certs->crls, sk_X509_value(chain, 0), sk_X509_value(chain, 1),
+			clock_now_ms(), &check->crl);
 	if (!check->keyed)
 		return;
 	cert_cache_store(certs->cache, &check->key, &dates, &check->facts, clock_now_ms());

@@ -112,7 +112,7 @@ static void make_key(struct crl_source *s)
 	EVP_MD_CTX_free(hash);
 }
 
-void crl_cache_make_question(struct crl_cache *cache, const X509 *leaf, const X509 *issuer,
+void crl_cache_make_query(struct crl_cache *cache, const X509 *leaf, const X509 *issuer,
 	int64_t now_ms, struct crl_question *out)
 {
 	char *url = crl_url_of(leaf);
@@ -159,7 +159,7 @@ const char *crl_source_begin(struct crl_source *s, int64_t now_ms)
 	return s->url;
 }
 
-bool crl_source_is_expected(const struct crl_source *s)
+bool crl_source_is_loading_without_failure(const struct crl_source *s)
 {
 	return s->loading && s->failure == NULL;
 }

@@ -26,15 +26,15 @@ void crl_cache_free(struct crl_cache *cache);
 
 /* Builds the revocation query for LEAF, which a trusted ISSUER has signed. out->asked is false if
  * LEAF names no list. */
-void crl_cache_make_question(struct crl_cache *cache, const X509 *leaf, const X509 *issuer,
+void crl_cache_make_query(struct crl_cache *cache, const X509 *leaf, const X509 *issuer,
 	int64_t now_ms, struct crl_question *out);
 /* The source that can answer Q, borrowed until the next call that takes CACHE, or while it is
  * loading. NULL: the cache is full. */
 struct crl_source *crl_cache_find(
 	struct crl_cache *cache, const struct crl_question *q, int64_t now_ms);
 
-/* Returns the URL if a download is due. One of the next two functions has to end it then. NULL:
- * none is due. */
+/* If a download is due, marks it as started and returns its URL, and otherwise NULL. The caller
+ * ends it with crl_cache_store() or crl_source_fail(). */
 const char *crl_source_begin(struct crl_source *source, int64_t now_ms);
 /* Ends a download with its data. A list that cannot be used counts as a failure. */
 void crl_cache_store(struct crl_cache *cache, struct crl_source *source, const void *data,
@@ -42,7 +42,7 @@ void crl_cache_store(struct crl_cache *cache, struct crl_source *source, const v
 /* Ends a download that has failed. The previous list stays in use. */
 void crl_source_fail(struct crl_source *source, const char *why, int64_t now_ms);
 /* Whether a download is running, and the one before has not failed. */
-bool crl_source_is_expected(const struct crl_source *source);
+bool crl_source_is_loading_without_failure(const struct crl_source *source);
 
 enum crl_answer { CRL_GOOD, CRL_REVOKED, CRL_UNKNOWN };
 /* SOURCE may be NULL. With CRL_UNKNOWN, *WHY is a text that is borrowed from the source. A

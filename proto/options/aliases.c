@@ -286,7 +286,7 @@ static int read_words(struct aliases *h, int n, char *const *words)
 	return h->program == ALIASES_OF_ADD ? read_add(h) : read_check(h);
 }
 
-struct aliases *aliases_new(enum aliases_of program, const struct cli_option *own,
+struct aliases *aliases_new(enum aliases_command program, const struct cli_option *own,
 	const struct cli_option *common, int n, char *const *words)
 {
 	struct aliases *h = mem_alloc(sizeof(*h));

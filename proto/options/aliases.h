@@ -19,17 +19,17 @@ struct aliases;
 
 /* The command whose operands are parsed: [TYPE] TARGET… of `quorate-probe check`, or NAME of
  * `quorate monitor add`, where the target is an option (--http URL). */
-enum aliases_of { ALIASES_OF_CHECK, ALIASES_OF_ADD };
+enum aliases_command { ALIASES_OF_CHECK, ALIASES_OF_ADD };
 
-/* Reads N WORDS (no program name), of which OWN and COMMON are the known options, as for
- * args_parse(). */
-struct aliases *aliases_new(enum aliases_of program, const struct cli_option *own,
+/* Parses the N arguments in WORDS, without the program name. OWN and COMMON are the tables of
+ * known options, as for args_parse(). */
+struct aliases *aliases_new(enum aliases_command program, const struct cli_option *own,
 	const struct cli_option *common, int n, char *const *words);
 void aliases_free(struct aliases *h); /* accepts NULL */
 /* Returns an error message that says what to type instead, or NULL if the arguments are usable. */
 const char *aliases_problem(const struct aliases *h);
-/* Prints a warning, after PROGRAM, for each option of another program and each part of a target
- * that has no effect, and for a name that was probably meant as a target. */
+/* Prints warnings to ERR, prefixed with PROGRAM: for ignored options of other programs, for ignored
+ * parts of a target, and for a name that was probably meant as a target. */
 void aliases_warn(const struct aliases *h, const char *program, FILE *err);
 /* Returns the translated arguments for args_parse(). They live as long as H. */
 char *const *aliases_argv(const struct aliases *h, int *n);

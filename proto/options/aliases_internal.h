@@ -7,7 +7,7 @@
 #include "proto/monitor/monitor.h"
 
 struct aliases {
-	enum aliases_of program;
+	enum aliases_command program;
 	const struct cli_option *own, *common;
 	/* There is an unknown option, for which args_parse() suggests a similar one. */
 	bool has_unknown;

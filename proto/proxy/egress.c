@@ -12,7 +12,7 @@
 
 /* ---- which addresses */
 
-static void keep(struct egress *egress, const struct sockaddr *address)
+static void save_permitted_address(struct egress *egress, const struct sockaddr *address)
 {
 	size_t size_bytes = address->sa_family == AF_INET6 ? sizeof(struct sockaddr_in6)
 							   : sizeof(struct sockaddr_in);
@@ -32,7 +32,7 @@ bool egress_permits(struct egress *egress, const struct sockaddr *address)
 	}
 	egress->tried = true;
 	if (egress->searching)
-		keep(egress, address);
+		save_permitted_address(egress, address);
 	return !egress->searching;
 }
 
@@ -45,9 +45,9 @@ static curl_socket_t open_socket(void *egress, curlsocktype purpose UNUSED, stru
 
 /* ---- the tunnel */
 
-/* The entry of CURLOPT_CONNECT_TO that leads every host to ADDRESS: "::192.0.2.1:443", or
+/* A list for CURLOPT_CONNECT_TO that maps every host to ADDRESS: "::192.0.2.1:443", or
  * "::[2001:db8::1]:443". */
-static struct curl_slist *make_tunnel(const struct sockaddr_storage *address)
+static struct curl_slist *make_connect_to_list(const struct sockaddr_storage *address)
 {
 	char host[INET6_ADDRSTRLEN], text[INET6_ADDRSTRLEN + 16];
 	if (address->ss_family == AF_INET6) {
@@ -64,9 +64,9 @@ static struct curl_slist *make_tunnel(const struct sockaddr_storage *address)
 	return tunnel;
 }
 
-/* The time that is left is divided among the addresses that are left, because a proxy may wait for
- * a silent one for minutes. */
-static void set_times(const struct egress *egress, CURL *easy, int64_t left_ms)
+/* Divides the remaining time among the remaining addresses, because a proxy may wait for minutes
+ * for one that does not respond. */
+static void set_timeouts(const struct egress *egress, CURL *easy, int64_t left_ms)
 {
 	curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)left_ms);
 	curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS,
@@ -77,12 +77,12 @@ static void ask_for_tunnel(struct egress *egress, CURL *easy, int64_t left_ms)
 {
 	const struct proxy *proxy = egress->rules->proxy;
 	curl_slist_free_all(egress->tunnel);
-	egress->tunnel = make_tunnel(&egress->found[egress->next]);
+	egress->tunnel = make_connect_to_list(&egress->found[egress->next]);
 	proxy_set(easy, proxy->address, proxy->password);
 	curl_easy_setopt(easy, CURLOPT_HTTPPROXYTUNNEL, 1L);
 	curl_easy_setopt(easy, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
 	curl_easy_setopt(easy, CURLOPT_CONNECT_TO, egress->tunnel);
-	set_times(egress, easy, left_ms);
+	set_timeouts(egress, easy, left_ms);
 	egress->next++;
 	egress->searching = false;
 }
@@ -95,7 +95,7 @@ static bool is_unreachable(CURL *easy, CURLcode code)
 	return status == 0 ? code == CURLE_OPERATION_TIMEDOUT : status >= 400 && status != 407;
 }
 
-/* ---- the steps */
+/* ---- the life cycle of a transfer */
 
 static bool has_proxy(const struct egress *egress)
 {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * Credentials in objects: a text, or {"secret": NAME}. The coordinator replaces such a name by the
- * value for the probes that need it. Tasks for all credentials, such as finding the users of a
- * secret or hiding values, are a walk over the table. So a new field of this type needs no further
- * code.
+ * value for the probes that need it. Operations on all credentials, such as finding the users of a
+ * secret or redacting values, traverse the schema's fields. So a new field of this type needs no
+ * further code.
  */
 #include "proto/schema/schema.h"
 #include "proto/schema/schema_internal.h"
@@ -14,8 +14,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define PATH_SIZE sizeof(((struct problem *)0)->path)
-#define PART_MAX  ((SECRET_NAME_MAX_BYTES - 1) / 2)
+#define PATH_SIZE                  sizeof(((struct problem *)0)->path)
+#define SECRET_NAME_PART_MAX_BYTES ((SECRET_NAME_MAX_BYTES - 1) / 2)
 
 // clang-format off
 static const struct field credential_fields[] = {
@@ -38,7 +38,7 @@ static size_t name_part(const char *text)
 
 	while (isalnum((unsigned char)text[n]) || (n > 0 && text[n] && strchr("._-", text[n])))
 		n++;
-	return n <= PART_MAX ? n : 0;
+	return n <= SECRET_NAME_PART_MAX_BYTES ? n : 0;
 }
 
 int secret_name_check(const void *value, const char **why)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads the values of a document from libyaml's events into json_t, together with a tree of marks
- * of the same shape that has their positions. Stops at the first error. This file accepts any value
- * in the subset of YAML; the schema decides later which ones are valid.
+ * Builds json_t values from libyaml's events, and a parallel tree of their source positions. Stops
+ * at the first error. Accepts any value in the supported subset of YAML; the schema validates it
+ * later.
  */
 #include "proto/base/mem.h"
 #include "proto/schema/yaml_internal.h"

@@ -13,7 +13,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes);
 #define WORDS_MAX 32
 
 static void translate(
-	enum aliases_of program, const struct cli_option *table, int n, char *const *words)
+	enum aliases_command program, const struct cli_option *table, int n, char *const *words)
 {
 	struct aliases *h = aliases_new(program, table, NULL, n, words);
 	const char *problem = aliases_problem(h);

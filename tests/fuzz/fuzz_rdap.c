@@ -15,7 +15,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	char url[URL_MAX_BYTES + 1];
 	struct registration r;
 
-	if (rdap_find(in, "www.example.co.uk", url))
+	if (rdap_query_url(in, "www.example.co.uk", url))
 		ensure(strncasecmp(url, "http", 4) == 0 && strlen(url) <= URL_MAX_BYTES);
 	if (!rdap_read(in, &r))
 		ensure(!r.hold);

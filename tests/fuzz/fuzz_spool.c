@@ -17,11 +17,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	size_t at = 0, before = 0;
 	struct spool_record r;
 	while (spool_record_next(bytes, size_bytes, &at, &r)) {
-		ensure(r.at == before && at == before + SPOOL_RECORD_HEAD + r.size_bytes);
+		ensure(r.at == before && at == before + SPOOL_RECORD_HEADER_BYTES + r.size_bytes);
 		ensure(at <= size_bytes && r.text + r.size_bytes == bytes + at);
 		if (!r.damaged) {
 			struct buf again;
-			buf_init(&again, SPOOL_TEXT_MAX + SPOOL_RECORD_HEAD);
+			buf_init(&again, SPOOL_TEXT_MAX + SPOOL_RECORD_HEADER_BYTES);
 			ensure(spool_record_add(&again, r.text, r.size_bytes) == 0);
 			ensure(again.size_bytes == at - before);
 			again.data[SPOOL_STATE_AT] = bytes[before + SPOOL_STATE_AT];

@@ -38,7 +38,7 @@ static const struct cli_option add_own[] = {
 
 /* TYPED, whose words are separated by blanks ('~' is a blank inside of one), translated and joined again; or
  * the problem. */
-static void translate(enum aliases_of program, const char *typed, char out[512])
+static void translate(enum aliases_command program, const char *typed, char out[512])
 {
 	struct monitor_options *options = monitor_options_new();
 	char copy[256], *words[32], *rest, *word;
@@ -64,7 +64,7 @@ struct line {
 	const char *typed, *ours;
 };
 
-static void expect_all(enum aliases_of program, const struct line *lines, size_t n)
+static void expect_all(enum aliases_command program, const struct line *lines, size_t n)
 {
 	char found[512];
 

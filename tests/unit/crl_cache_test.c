@@ -67,19 +67,20 @@ static void a_list_over_time(void **state UNUSED)
 	struct crl_cache *cache = crl_cache_new(CRL_CACHE_BYTES);
 	struct pki_cert leaf = leaf_with("URI:http://ca.test/1.crl");
 	struct crl_question q;
-	crl_cache_make_question(cache, leaf.x509, ca.x509, 0, &q);
+	crl_cache_make_query(cache, leaf.x509, ca.x509, 0, &q);
 	struct crl_source *s = crl_cache_find(cache, &q, 0);
 	assert_int_equal(answer(cache, &q, 0), CRL_UNKNOWN);
 	deliver(cache, s, 0, 0, leaf.x509, 0);
 	assert_null(crl_source_begin(s, CRL_REFRESH_MS - 1));
 
 	assert_non_null(crl_source_begin(s, CRL_REFRESH_MS));
-	assert_true(crl_source_is_expected(s));
+	assert_true(crl_source_is_loading_without_failure(s));
 	crl_source_fail(s, "refused", CRL_REFRESH_MS);
 	assert_int_equal(answer(cache, &q, CRL_REFRESH_MS), CRL_GOOD);
 	assert_null(crl_source_begin(s, CRL_REFRESH_MS + CRL_RETRY_MS - 1));
 	assert_non_null(crl_source_begin(s, CRL_REFRESH_MS + CRL_RETRY_MS));
-	assert_false(crl_source_is_expected(s)); /* no result waits for a server that has failed */
+	assert_false(crl_source_is_loading_without_failure(
+		s)); /* no result waits for a server that has failed */
 	crl_source_fail(s, "refused", CRL_REFRESH_MS + CRL_RETRY_MS);
 	assert_int_equal(answer(cache, &q, 2 * WEEK_MS), CRL_UNKNOWN);
 
@@ -100,8 +101,8 @@ static void only_unused_lists_make_room(void **state UNUSED)
 	struct pki_cert a = leaf_with("URI:http://ca.test/a.crl"),
 			b = leaf_with("URI:http://ca.test/b.crl");
 	struct crl_question qa, qb;
-	crl_cache_make_question(cache, a.x509, ca.x509, 0, &qa);
-	crl_cache_make_question(cache, b.x509, ca.x509, 0, &qb);
+	crl_cache_make_query(cache, a.x509, ca.x509, 0, &qa);
+	crl_cache_make_query(cache, b.x509, ca.x509, 0, &qb);
 	deliver(cache, crl_cache_find(cache, &qa, 0), 0, 0, a.x509, 1000);
 	deliver(cache, crl_cache_find(cache, &qb, 0), 0, 0, b.x509, 1000);
 	assert_int_equal(answer(cache, &qa, 0), CRL_REVOKED);

@@ -47,7 +47,7 @@ static void test_find(void **state UNUSED)
 	assert_non_null(list);
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		char url[URL_MAX_BYTES + 1];
-		bool found = rdap_find(list, rows[i].domain, url);
+		bool found = rdap_query_url(list, rows[i].domain, url);
 		if (found != (rows[i].url != NULL))
 			fail_msg("%s: %s", rows[i].domain, found ? url : "not found");
 		if (found)

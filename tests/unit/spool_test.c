@@ -245,7 +245,7 @@ static void a_torn_tail_is_cut_at_every_byte(void **state)
 	char path[128], header[SPOOL_HEADER_MAX];
 	size_t size_bytes, header_bytes = spool_header(header, PROBE);
 	char *data = three(&size_bytes, path);
-	const size_t record = SPOOL_RECORD_HEAD + 4;
+	const size_t record = SPOOL_RECORD_HEADER_BYTES + 4;
 	assert_int_equal(size_bytes, header_bytes + 3 * record);
 	for (size_t n = 0; n <= size_bytes; n++) {
 		write_file(path, data, n);
@@ -274,7 +274,7 @@ static void every_bit_may_flip(void **state)
 	char path[128], header[SPOOL_HEADER_MAX];
 	size_t size_bytes, header_bytes = spool_header(header, PROBE);
 	char *data = three(&size_bytes, path);
-	const size_t record = SPOOL_RECORD_HEAD + 4;
+	const size_t record = SPOOL_RECORD_HEADER_BYTES + 4;
 	for (size_t bit = 0; bit < size_bytes * 8; bit++) {
 		size_t byte = bit / 8,
 		       in = byte < header_bytes ? 0 : (byte - header_bytes) / record,
