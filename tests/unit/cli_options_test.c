@@ -48,6 +48,7 @@ static const char *const arguments[][2] = {
 	{"status-page edit-notice", "x y --text z"},
 	{"apply", "monitors.yml"},
 	{"history", "x --from 2020-01-01T00:00:00Z --to 2020-01-02T00:00:00Z"},
+	{"monitor regions", "x --from 2020-01-01T00:00:00Z --to 2020-01-02T00:00:00Z"},
 	{"report outages", "--from 2020-01-01 --to 2020-01-02"},
 	{"person export", "x -o yaml"},
 	{"help", "status"},

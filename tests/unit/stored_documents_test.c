@@ -46,7 +46,7 @@ static const struct {
 	{STORE_NOTIFIED, "alerts/history.c", "json_t *history_encode("},
 	{STORE_PICTURE, "alerts/pictures.c", "void store_picture("},
 	{STORE_INCIDENT, "health/own_problems.c", NULL},
-	{STORE_DIGEST_WINDOW, "notify/digests.c", "void digests_told("},
+	{STORE_DIGEST_WINDOW, "notify/digests.c", "void digests_note_sent("},
 	{STORE_MAIL_BUDGET, "notify/mail_budget.c", "void mail_budget_spend("},
 	{STORE_CENSUS, "registry/census.c", NULL},
 	{STORE_LINK, "registry/secret_urls.c", "void secret_urls_put("},
