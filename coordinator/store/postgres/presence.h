@@ -15,8 +15,8 @@ bool postgres_is_blank(const struct store_place *place);
  * this one. */
 MUST_CHECK int postgres_read_level(const struct store_place *place, struct store_level *out,
 	int *lowest_version, char why[WHY_SIZE]);
-/* Lowers its minimum version to LOWEST_VERSION, which its content needs. 1: a coordinator uses it,
- * so nothing was changed. */
+/* Lowers its minimum version to the lowest that its content needs. 1: a coordinator uses it, so
+ * nothing was changed. */
 MUST_CHECK int postgres_lower_version(const struct store_place *place, char why[WHY_SIZE]);
 
 #endif
