@@ -2,7 +2,7 @@
 """When the failure of PostgreSQL itself pages, with wake_after. deferred_pages_test has the exact times."""
 import signal
 
-from lab import Coordinator, Lab, check, equal, wait_for
+from lab import Coordinator, Lab, equal, wait_for
 from needs import needs
 from pager import Pager
 from peers import Receiver
