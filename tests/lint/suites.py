@@ -13,12 +13,13 @@ NOT_SUITES = {
     "help", "demo", "demo-run", "deps", "ci-deps", "released-all", "install", "install-system", "uninstall", "clean", "format", "pages", "release", "web-dev",
     "coverage",  # repeats the suites of CI
     "check-slow", "check-released",  # with FULL=1, check-e2e and check-services have their tests
+    "manual",  # builds the site that the test manual_site reads
     "mutants",  # builds the programs of cluster-mutants
     "web-check",  # `make lint` runs the same script
     "planner",  # `make sim` runs the same program
     # These measure, and judge nothing. The test of bench-detect is in the set `long`.
     "bench", "bench-checks", "bench-coordinator", "bench-changes", "bench-dashboard", "bench-unusual", "bench-replay", "bench-outages", "bench-arena",
-    "bench-learning", "bench-healthy", "bench-detect", "bench-years", "bench-years-history",
+    "bench-capacity", "bench-learning", "bench-healthy", "bench-detect", "bench-years", "bench-years-history",
 }
 NOT_TESTS = {"write_open_alerts"}  # writes a sample
 # A recipe starts other targets on these lines, and end-to-end tests also in the script of `make packages`.
