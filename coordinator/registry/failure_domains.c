@@ -144,12 +144,13 @@ static int count_domains(
 	int n = 0, i;
 
 	for (struct probe *probe = r->probes; probe && n < SEATS_MAX; probe = probe->hh.next) {
-		if ((joined && probe->joined_wall_ms == UNSET) || !registry_eligible(r, probe, m))
+		if (joined && probe->joined_wall_ms == UNSET)
 			continue;
 		const char *name = domain_name(r, probe, level);
 		for (i = 0; i < n && strcmp(seen[i], name) != 0; i++)
 			;
-		if (i == n)
+		/* Eligibility costs the most, so it is tested only for a new domain. */
+		if (i == n && registry_eligible(r, probe, m))
 			seen[n++] = name;
 	}
 	return n;
