@@ -338,6 +338,12 @@ void visitor_begin_handshake(struct visitor *v)
 		timer_set(&d->turn, TURN_MS);
 	loop_fd_clear(&v->first_byte);
 	visitor_set_phase(v, VISITOR_HANDSHAKE);
+	/*
+	 * In a long queue, each handshake would otherwise begin just before its deadline. All would
+	 * time out, and their retries would keep the queue long.
+	 */
+	if (v->queued)
+		timer_set(&v->deadline, HANDSHAKE_MS);
 	v->queued = false;
 	v->near = bufferevent_openssl_socket_new(loop_base(d->c->loop), v->fd, ssl,
 		BUFFEREVENT_SSL_ACCEPTING, BEV_OPT_CLOSE_ON_FREE);

@@ -127,6 +127,22 @@ static void silence_ends_in_time(void **state)
 	assert_int_equal(world_counts(w).strangers, 0);
 }
 
+static void a_queued_handshake_gets_its_full_time(void **state)
+{
+	struct world *w = *state;
+	struct client c;
+
+	w->c.door->handshakes_left = 0;
+	timer_set(&w->c.door->turn, 4000);
+	client_open(&c, w, 1);
+	client_send(&c, "\x16\x03\x01\x02", 4);
+	test_advance(w->c.loop, 4000 + 4999);
+	assert_int_equal(world_ended(w, DOOR_END_LATE), 0);
+	test_advance(w->c.loop, 1);
+	assert_int_equal(world_ended(w, DOOR_END_LATE), 1);
+	client_close(&c);
+}
+
 /* A byte now and then does not move a deadline. */
 static void slow_prefaces_end_in_time(void **state)
 {
@@ -868,6 +884,7 @@ int main(void)
 		WORLD(strangers_are_answered),
 		WORLD(plain_http_is_told_where_to_go),
 		WORLD(silence_ends_in_time),
+		WORLD(a_queued_handshake_gets_its_full_time),
 		WORLD(slow_prefaces_end_in_time),
 		SMALL_WORLD(places_are_counted),
 		SMALL_WORLD(known_probes_keep_their_places),
