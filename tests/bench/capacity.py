@@ -106,7 +106,9 @@ def many_probes(lab: Lab, n: int) -> None:
     probes = [lab.probe(c, f"probe-{i}", f"region-{i % PROBE_REGIONS}", coordinator=way).start() for i in range(n)]
     lab.wait_connected(c, *probes, timeout=300)
     wanted = [{"name": f"port {i}", "tcp": f"127.0.0.1:{port}", "interval": f"{INTERVAL_S}s", "quorum": {"seats": SEATS}} for i in range(monitors)]
-    lab.cli(c, "apply", "-f", write(lab.file("monitors.json"), json.dumps({"monitors": wanted})), timeout=600).check_returncode()
+    done = lab.cli(c, "apply", "-f", write(lab.file("monitors.json"), json.dumps({"monitors": wanted})), timeout=600)
+    if done.returncode:
+        sys.exit("bench: apply: " + done.stderr[-1000:])
 
     def are_all_up() -> bool:
         status = c.status()
