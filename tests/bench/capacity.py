@@ -22,8 +22,9 @@ CASES = "postgresql:100000 sqlite:300000 postgresql:300000 probes:500"
 TITLES = {"sqlite": "SQLite", "postgresql": "PostgreSQL"}
 MONITORS_PER_PROBE, PROBE_REGIONS = 20, 10
 DATABASE, LAG, FAILOVER = "… of PostgreSQL", "event loop lag in the steady state", "failover, until the probes have all their orders"
-PAGE_ROWS = ("share of one processor", DATABASE, "memory", "memory while all monitors are down", "restart, until the API responds", FAILOVER,
-             "all monitors are down, until the last alert is stored", "GET /metrics", "longest turn of the loop")
+JOIN, FALSE_ALERTS = "probes join, until they have all their orders", "… alerts that opened meanwhile"
+PAGE_ROWS = ("share of one processor", DATABASE, "memory", "memory while all monitors are down", "restart, until the API responds", JOIN, FALSE_ALERTS,
+             FAILOVER, "all monitors are down, until the last alert is stored", "GET /metrics", "longest turn of the loop")
 
 
 def database_seconds(database: Postgresql) -> float:
@@ -66,6 +67,10 @@ def measure(b: Bench, database: Postgresql | None) -> None:
     standby = start_standby(b, b.c.conf["door"]["addresses"][1]) if database else None
     played = b.join()
     b.await_all_results(played)
+    # If the orders take longer than an interval, some monitors are still new by now, and their first state costs extra writes.
+    wait_for(lambda: b.c.status()["monitors"]["up"] == b.monitors, "all monitors to be up", 300)
+    time.sleep(INTERVAL_S)
+    b.tell(FALSE_ALERTS, str(b.c.text().count("msg=alert.opened")))
     began, spent = time.monotonic(), database_seconds(database) if database else 0
     b.steady(1)
     if database:
