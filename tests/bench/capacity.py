@@ -21,6 +21,7 @@ from postgresql import Postgresql
 CASES = "postgresql:100000 sqlite:300000 postgresql:300000 probes:500"
 TITLES = {"sqlite": "SQLite", "postgresql": "PostgreSQL"}
 MONITORS_PER_PROBE, PROBE_REGIONS = 20, 10
+MUTED_MAX = 100000  # with more open alerts, a mute exceeds the timeouts (docs/benchmarks.md)
 DATABASE, LAG, FAILOVER = "… of PostgreSQL", "event loop lag in the steady state", "failover, until the probes have all their orders"
 JOIN, FALSE_ALERTS = "probes join, until they have all their orders", "… alerts that opened meanwhile"
 PAGE_ROWS = ("share of one processor", DATABASE, "memory", "memory while all monitors are down", "restart, until the API responds", JOIN, FALSE_ALERTS,
@@ -70,14 +71,15 @@ def measure(b: Bench, database: Postgresql | None) -> None:
     # If the orders take longer than an interval, some monitors are still new by now, and their first state costs extra writes.
     wait_for(lambda: b.c.status()["monitors"]["up"] == b.monitors, "all monitors to be up", 300)
     time.sleep(INTERVAL_S)
-    b.tell(FALSE_ALERTS, str(b.c.text().count("msg=alert.opened")))
+    # Earlier alerts are true: adding the monitors can take minutes, in which no probe is connected.
+    b.tell(FALSE_ALERTS, str(b.c.text().rpartition("msg=coordinator.started")[2].count("msg=alert.opened")))
     began, spent = time.monotonic(), database_seconds(database) if database else 0
     b.steady(1)
     if database:
         b.tell(DATABASE, f"{100 * (database_seconds(database) - spent) / (time.monotonic() - began):.1f} %")
     b.tell(LAG, f"{b.c.status()['loop_lag_ms']} ms")
     b.scrape()
-    b.outage(played)
+    b.outage(played, mutes=b.monitors <= MUTED_MAX)
     b.tell("longest turn of the loop", "{:.0f} ms".format(b.longest_turn[0]))
     if standby:
         fail_over(b, standby, played)

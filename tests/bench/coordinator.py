@@ -219,7 +219,7 @@ class Bench:
         self.tell_time("GET /metrics", loop_s(self.c) - spent, began)
         self.tell_longest_turn("/metrics")
 
-    def outage(self, played: Played) -> None:
+    def outage(self, played: Played, mutes: bool = True) -> None:
         """All monitors go down at once, and come back. An alert counts when the coordinator has stored it."""
         for title, name, number in ("all monitors are down, until the last alert is stored", "all monitors go down", signal.SIGUSR1), \
                                    ("all monitors are up again, until the last alert is closed", "all monitors come back", signal.SIGUSR2):
@@ -231,6 +231,7 @@ class Bench:
             self.tell_longest_turn(name)
             if wanted:
                 self.tell("memory while all monitors are down", f"{memory_mb(self.c.pid):.0f} MB (peak {memory_mb(self.c.pid, 'VmHWM'):.0f} MB)")
+            if wanted and mutes:
                 self.mute_all()
 
     def mute_all(self) -> None:
