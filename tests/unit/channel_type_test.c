@@ -100,17 +100,15 @@ static const struct channel_type wall_channel = {
 
 /* ---- the row */
 
-#ifdef __SANITIZE_ADDRESS__
-#include <sanitizer/asan_interface.h>
-
 /* The table below replaces that of the shared library on purpose. */
+const char *__asan_default_options(void);
 const char *__asan_default_options(void)
 {
 	return "detect_odr_violation=0";
 }
-#endif
 
-const struct channel_type *const channel_types[] = {
+/* Clang's AddressSanitizer assumes the size of the replaced list, so this one must be larger. */
+const struct channel_type *const channel_types[64] = {
 	&webhook_channel,
 	&wall_channel,
 	NULL,

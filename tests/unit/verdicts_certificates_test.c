@@ -79,17 +79,15 @@ static const struct channel_type pager_type = {.options = &pager_schema,
 	.start = pager_start,
 	.cancel = pager_cancel};
 
-#ifdef __SANITIZE_ADDRESS__
-#include <sanitizer/asan_interface.h>
-
 /* The table below replaces that of the shared library on purpose. */
+const char *__asan_default_options(void);
 const char *__asan_default_options(void)
 {
 	return "detect_odr_violation=0";
 }
-#endif
 
-const struct channel_type *const channel_types[] = {&webhook_channel, &pager_type, NULL};
+/* Clang's AddressSanitizer assumes the size of the replaced list, so this one must be larger. */
+const struct channel_type *const channel_types[64] = {&webhook_channel, &pager_type, NULL};
 
 /* ---- the world */
 
