@@ -144,13 +144,13 @@ static int count_domains(
 	int n = 0, i;
 
 	for (struct probe *probe = r->probes; probe && n < SEATS_MAX; probe = probe->hh.next) {
-		if (joined && probe->joined_wall_ms == UNSET)
+		if ((joined && probe->joined_wall_ms == UNSET) || !registry_serves(r, probe, m))
 			continue;
 		const char *name = domain_name(r, probe, level);
 		for (i = 0; i < n && strcmp(seen[i], name) != 0; i++)
 			;
-		/* Eligibility costs the most, so it is tested only for a new domain. */
-		if (i == n && registry_eligible(r, probe, m))
+		/* Capabilities cost the most, so they are tested only for a new domain. */
+		if (i == n && registry_restriction(probe, m) == RESTRICTION_NONE)
 			seen[n++] = name;
 	}
 	return n;
