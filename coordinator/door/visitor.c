@@ -339,8 +339,8 @@ void visitor_begin_handshake(struct visitor *v)
 	loop_fd_clear(&v->first_byte);
 	visitor_set_phase(v, VISITOR_HANDSHAKE);
 	/*
-	 * In a long queue, each handshake would otherwise begin just before its deadline. All would
-	 * time out, and their retries would keep the queue long.
+	 * In a long queue, each handshake would otherwise begin just before its deadline. Many
+	 * would time out, and their retries would keep the queue long.
 	 */
 	if (v->queued)
 		timer_set(&v->deadline, HANDSHAKE_MS);
