@@ -106,6 +106,8 @@ static void require_need(
 	/* Reminders of these two kinds do not wait while an improvement is damped. */
 	bool damped =
 		m->kind == KIND_DIFFERS || m->kind == KIND_FORECAST || m->kind == KIND_CHANGED;
+	/* Without a quorum, nobody knows whether a damped improvement has lasted. */
+	damped |= m->subject < MONITORS && j->of[m->subject].blind_s >= since_s;
 	judge_require(j, LAW_UNDISTURBED,
 		(damped ? cause->shown_s : cause->most_s)[LEVEL_WARNING] >= since_s,
 		"%s is woken for %s (%s), although the cause has ended", to, name, kind);
