@@ -116,6 +116,8 @@ FIELDS: dict[str, Row] = {
     "receivers.routes.services": listed("routes", lambda x: {"to": ["chat"], "services": [x]}),
     "receivers.routes.labels": listed("routes", lambda x: {"to": ["chat"], "labels": pair(x)}),
     "receivers.routes.zone": listed("routes", lambda x: {"to": ["chat"], **HOURS, "for": "8h", "zone": x}),
+    "routed_monitor.service": lambda org, x: Save("POST", f"receivers/{org}/preview", {"service": x}),
+    "routed_monitor.labels": lambda org, x: Save("POST", f"receivers/{org}/preview", {"labels": pair(x)}),
     "take_over.who": lambda org, x: Save("POST", f"rotas/{org}%2Fweekly/exceptions", {"who": x, "for": "1h"}),
     **selector("maintenance", lambda about: ("POST", "maintenances", {"for": "1h", "reason": fresh(), **about})),
     "maintenance.zone": post("maintenances", lambda org, x: {"organization": org, **HOURS, "for": "1h", "zone": x, "reason": fresh()}),
