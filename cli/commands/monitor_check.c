@@ -24,6 +24,7 @@ static const struct {
 	{"no_rounds", NOT_REQUESTED "the monitor has 'rounds: 0', so the scheduled checks decide."},
 	{"sends_data", NOT_REQUESTED "the monitor's steps send data, so the scheduled checks decide."},
 	{"limited", NOT_REQUESTED "extra checks of this target are limited at present, so the scheduled checks decide."},
+	{"long_interval", NOT_REQUESTED "with an interval above a minute, only the scheduled checks open an alert."},
 };
 // clang-format on
 
@@ -64,6 +65,7 @@ const struct command monitor_check_commands[] = {
 	{"monitor", "check", "MONITOR", 1, 1, .run = command_monitor_check,
 		.summary = "Check a monitor now, and bring its state and alerts up to date",
 		.details = "If the results differ from the monitor's state, its probes vote again at once, which can open or close alerts. "
+			"With an interval above a minute, only scheduled checks open them. "
 			"The exit status does not depend on the results. In a pipeline, use 'quorate test', which opens no alert."},
 	{0},
 };

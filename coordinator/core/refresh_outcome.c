@@ -4,4 +4,4 @@
 #include <stddef.h>
 
 const char *const refresh_outcome_names[] = {"requested", "unchanged", "no_results", "inactive",
-	"confirming", "no_rounds", "sends_data", "limited", NULL};
+	"confirming", "no_rounds", "sends_data", "limited", "long_interval", NULL};

@@ -11,7 +11,9 @@ enum refresh_outcome {
 	REFRESH_CONFIRMING, /* a confirmation is already running */
 	REFRESH_NO_ROUNDS,  /* the monitor has `rounds: 0` */
 	REFRESH_SENDS_DATA, /* its steps change the target */
-	REFRESH_LIMITED     /* a budget, or the pace of its target, allows no extra checks */
+	REFRESH_LIMITED,    /* a budget, or the pace of its target, allows no extra checks */
+	/* A result is worse than its vote, and the scheduled checks are over a minute apart. */
+	REFRESH_LONG_INTERVAL
 };
 extern const char *const refresh_outcome_names[];
 

@@ -10,6 +10,12 @@
 
 #include <string.h>
 
+/*
+ * A failing vote stands until the next check. With a longer interval, a manual check during a brief
+ * restart would record minutes of downtime, and could page together with a second restart.
+ */
+#define WORSENING_INTERVAL_MAX_MS 60000
+
 static bool value_differs(const struct watched_monitor *wd, int voter, const struct result *r)
 {
 	const struct comparison *c = agreements_get_comparison(wd);
@@ -20,12 +26,33 @@ static bool value_differs(const struct watched_monitor *wd, int voter, const str
 	return memcmp(&last, &r->seen.hash, sizeof(last)) != 0;
 }
 
+static struct vote vote_of(const struct watch *w, const struct result *r)
+{
+	int64_t now_ms = clock_now_ms();
+	struct vote raw = verdicts_vote_of(r, now_ms);
+
+	return watch_admit(w, &raw, now_ms);
+}
+
+static bool vote_is_worse(const struct watch *w, int voter, const struct result *r)
+{
+	const struct vote *last = &w->voter[voter].scheduled;
+	struct vote vote = vote_of(w, r);
+
+	if (last->verdict == VERDICT_DOWN)
+		return false;
+	for (int i = 0; i < THRESHOLD_COUNT; i++)
+		if (vote.severity[i] > last->severity[i])
+			return true;
+	return vote.verdict == VERDICT_DOWN;
+}
+
 static bool vote_differs(const struct watched_monitor *wd, int voter, const struct result *r)
 {
 	const struct watch *w = wd->w;
 	const struct vote *last = &w->voter[voter].scheduled;
 	int64_t now_ms = clock_now_ms();
-	struct vote raw = verdicts_vote_of(r, now_ms), vote = watch_admit(w, &raw, now_ms);
+	struct vote vote = vote_of(w, r);
 
 	if (!last->present || last->revision != w->rule.revision ||
 		now_ms - last->ended_at_ms > watch_fresh_ms(&w->rule))
@@ -53,8 +80,10 @@ void refresh_add_result(struct refresh *refresh, const struct verdicts *v, const
 	/* Another probe than the region's voter may have run the manual check. */
 	for (int i = 0; wd && i < wd->n_seated; i++) {
 		const struct probe *voter = verdicts_voter(v, wd->w->voter[i].key);
-		if (voter && text_same(voter->region, probe->region) && vote_differs(wd, i, r))
-			refresh->differs = true;
+		if (!voter || !text_same(voter->region, probe->region))
+			continue;
+		refresh->differs |= vote_differs(wd, i, r);
+		refresh->is_worse |= vote_is_worse(wd->w, i, r);
 	}
 }
 
@@ -87,9 +116,14 @@ enum refresh_outcome refresh_request(
 		return REFRESH_INACTIVE;
 	/* The votes can agree with the results although their confirmation has failed. */
 	bool is_unconfirmed = !wd->w->down && refresh->n_down >= wd->w->rule.quorum.down;
-	bool is_outdated = wd->w->down && wd->w->turning && most_work(refresh);
-	return refresh->differs || is_unconfirmed || is_outdated ? order_round(wd)
-								 : REFRESH_UNCHANGED;
+	bool is_repaired = wd->w->down && most_work(refresh);
+
+	if (!refresh->differs && !is_unconfirmed && !(is_repaired && wd->w->turning))
+		return REFRESH_UNCHANGED;
+	if ((refresh->is_worse || is_unconfirmed) && !is_repaired &&
+		wd->w->rule.interval_ms > WORSENING_INTERVAL_MAX_MS)
+		return REFRESH_LONG_INTERVAL;
+	return order_round(wd);
 }
 
 void refresh_request_if_repaired(

@@ -12,7 +12,8 @@
 /* The results of one manual check. It starts zeroed. */
 struct refresh {
 	int n_working, n_down;
-	bool differs; /* some result differs from the vote of its region */
+	bool differs;  /* some result differs from the vote of its region */
+	bool is_worse; /* some result has a failure or a severity that this vote lacks */
 };
 
 /* Adds R, the result of PROBE in a manual check of MONITOR. */

@@ -248,7 +248,8 @@ OBJECT(trial) = {
 	{"changes_target", "boolean", "The check changes something at the target, as a POST does."},
 	{"refresh?", "refresh_outcome", "With the parameter refresh: requested, or why no votes were. unchanged: the results agree with the state; "
 		"inactive: the monitor is paused or has no probes; confirming: a confirmation is running; no_rounds: it has rounds 0; "
-		"sends_data: its steps change the target; limited: a budget, or the target's rate limit, allows no extra checks."},
+		"sends_data: its steps change the target; limited: a budget, or the target's rate limit, allows no extra checks; "
+		"long_interval: a result is worse than the state, and the interval is above a minute."},
 	{"unfollowed_redirect?", "unfollowed_redirect", "As in the explanation of a monitor."},
 	{"foreign_redirect?", "foreign_redirect", "As in the explanation of a monitor."},
 	{"insecure_redirect?", "insecure_redirect", "As in the explanation of a monitor."},

@@ -72,7 +72,8 @@ export function PeriodDialog({ title, about, openEnded, submit, onClose }) {
 /** Whether the state follows the results, and if not, why. @param {string} outcome */
 function refreshWords(outcome) {
   const words = t(`refresh_${outcome}`);
-  return ['no_rounds', 'sends_data', 'limited'].includes(outcome) ? t('refresh_later', { why: words }) : words;
+  const isDeferred = ['no_rounds', 'sends_data', 'limited', 'long_interval'].includes(outcome);
+  return isDeferred ? t('refresh_later', { why: words }) : words;
 }
 
 /** Runs a check as soon as it opens. @param {{ id: string, onClose: () => void }} props */

@@ -33,4 +33,5 @@ export default {
   refresh_no_rounds: 'confirmation rounds are off',
   refresh_sends_data: 'the steps send data',
   refresh_limited: 'extra checks are limited now',
+  refresh_long_interval: 'with an interval above a minute, a manual check opens no alert',
 };

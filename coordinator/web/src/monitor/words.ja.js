@@ -33,4 +33,5 @@ export default {
   refresh_no_rounds: '再確認が無効になっている',
   refresh_sends_data: 'ステップがデータを送信する',
   refresh_limited: '追加のチェックが制限されている',
+  refresh_long_interval: '間隔が1分を超えるモニターでは手動チェックでアラートを開始しない',
 };
