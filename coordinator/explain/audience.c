@@ -135,15 +135,24 @@ static const struct shown family_shown[] = {{.name = "family"}, {.name = "verdic
 	{.name = "status"}, {.name = "certificate_days"}, {.name = "sent"}, {.name = "received"},
 	{.name = "rtt_us"}, {0}};
 
-/* Via and X-Served-By may name machines of the operator. */
+/* These headers name proxies and caches, which may be machines of the operator. */
+static bool names_proxy(const char *header)
+{
+	static const char *const names[] = {"Via", "X-Served-By", "X-Cache", "Cache-Status"};
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (strcasecmp(header, names[i]) == 0)
+			return true;
+	return false;
+}
+
 static json_t *without_via(const json_t *headers, const json_t *whole UNUSED)
 {
 	json_t *out = json_array(), *one;
 	size_t i;
 
 	json_array_foreach (headers, i, one)
-		if (strcasecmp(member_text_or_empty(one, "name"), "Via") != 0 &&
-			strcasecmp(member_text_or_empty(one, "name"), "X-Served-By") != 0)
+		if (!names_proxy(member_text_or_empty(one, "name")))
 			json_array_append(out, one);
 	return out;
 }

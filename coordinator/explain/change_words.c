@@ -131,10 +131,11 @@ char *change_words(const json_t *change, enum notification_language language)
 
 	if (!words || all < 2 || json_object_get(change, "options"))
 		return words;
+	/* The other regions may be unable to compare, as with an older or a new probe. */
 	if (language == NOTIFICATION_JAPANESE)
-		mem_append(&words, "（%lldリージョン中%lld）", all, n);
+		mem_append(&words, "（%lldリージョン中%lld%s）", all, n, n < all ? "以上" : "");
 	else
-		mem_append(&words, " (%lld of %lld regions)", n, all);
+		mem_append(&words, " (%s%lld of %lld regions)", n < all ? "at least " : "", n, all);
 	return words;
 }
 

@@ -491,7 +491,13 @@ char *notification_format_regions(const struct notification *n)
 	size_t down = json_object_size(seen);
 	free(list_regions(votes, seen, has_fate, "counted"));
 	free(list_regions(votes, seen, has_fate, "absent"));
-	size_t all = json_object_size(seen);
+	size_t all = json_object_size(seen), down_now = notification_count_failing_regions(alert);
+	/* The votes are those of the last change of the reason, and more regions may fail by now. */
+	if (down_now > 0 && down_now <= all) {
+		down = down_now;
+		free(failing);
+		failing = notification_failing_regions(alert);
+	}
 	if (down == 1 && all > 1)
 		text = mem_printf(is_japanese(n) ? "%sからのみ検知" : "only from %s", failing);
 	else if (down > 1)

@@ -114,6 +114,10 @@ static char *describe_path_end(const struct notification *n)
 			      ? NULL
 			      : stop_words(paths, member_text(observed, "address"), n->language);
 
+	/* The fault may have moved since, while the error has stayed the same. */
+	if (words)
+		mem_append(&words, "%s",
+			is_japanese(n) ? "（障害の発生時）" : " (at the start of the outage)");
 	json_decref(observed);
 	json_decref(paths);
 	return words;
@@ -150,6 +154,15 @@ static char *list_regions(const struct alert *alert, const char *member)
 char *notification_failing_regions(const struct alert *alert)
 {
 	return list_regions(alert, "failing");
+}
+
+size_t notification_count_failing_regions(const struct alert *alert)
+{
+	json_t *regions = json_block_load(&alert->regions);
+	size_t count = json_array_size(json_object_get(regions, "failing"));
+
+	json_decref(regions);
+	return count;
 }
 
 void notification_add_other_regions(struct notification *n)

@@ -18,6 +18,8 @@ void notification_add_other_regions(struct notification *n);
 void notification_add_shared_changes(struct notification *n);
 /* The failing regions of ALERT, as text that the caller frees; NULL: it does not list them. */
 char *notification_failing_regions(const struct alert *alert);
+/* The number of these regions; 0: ALERT does not list them. */
+size_t notification_count_failing_regions(const struct alert *alert);
 /* The identifying headers of the failed response as one line, which the caller frees. */
 char *notification_response_headers(const struct notification *n);
 

@@ -44,7 +44,7 @@ enum reason_class {
 	X(DNS_REFERRAL,           "dns.referral",            DOWN,     "the name server refers the query to other servers",      "ネームサーバーが問い合わせを他のサーバーに委ねています") \
 	X(L3_NO_ROUTE,            "l3.no_route",             DOWN,     "no route to the host",                                   "ホストへの経路がありません") \
 	X(L3_HOST_UNREACHABLE,    "l3.host_unreachable",     DOWN,     "the host is unreachable",                                "ホストに到達できません") \
-	X(L3_PROHIBITED,          "l3.prohibited",           DOWN,     "a router on the path rejects the traffic",        "経路上のルーターが通信を拒否しました") \
+	X(L3_PROHIBITED,          "l3.prohibited",           DOWN,     "a firewall rejects the traffic",                  "ファイアウォールが通信を拒否しました") \
 	X(L3_TTL_EXCEEDED,        "l3.ttl_exceeded",         DOWN,     "a router on the path dropped the packet: its TTL expired", "経路上でTTLが尽きパケットが破棄されました") \
 	X(L3_FRAGMENTATION_NEEDED,"l3.fragmentation_needed", DOWN,     "the packet exceeds the path MTU and must not be fragmented", "パケットが経路のMTUを超え、断片化が禁止されています") \
 	X(L3_NO_REPLY,            "l3.no_reply",             DOWN,     "no ping got a reply",                                   "pingへの応答がありません") \

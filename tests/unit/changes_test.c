@@ -245,15 +245,15 @@ static void an_old_peak_is_forgotten(void **state UNUSED)
 static const struct {
 	const char *found[3], *words;
 } combinations[] = {
-	{{MOVED(A, B), MOVED(A, B), MOVED(A, B)}, "the address, from " A " to " B " (2 of 3 regions)"},
-	{{"", MOVED(A, B), MOVED(A, B)}, "the address, from " A " to " B " (1 of 3 regions)"},
-	{{MOVED(A, B), MOVED(C, B), ""}, "the address, to " B " (2 of 3 regions)"},
-	{{MOVED(A, B), MOVED(A, C), ""}, "the address, from " A " to " B " (1 of 3 regions); the address, from " A " to " C " (1 of 3 regions)"},
+	{{MOVED(A, B), MOVED(A, B), MOVED(A, B)}, "the address, from " A " to " B " (at least 2 of 3 regions)"},
+	{{"", MOVED(A, B), MOVED(A, B)}, "the address, from " A " to " B " (at least 1 of 3 regions)"},
+	{{MOVED(A, B), MOVED(C, B), ""}, "the address, to " B " (at least 2 of 3 regions)"},
+	{{MOVED(A, B), MOVED(A, C), ""}, "the address, from " A " to " B " (at least 1 of 3 regions); the address, from " A " to " C " (at least 1 of 3 regions)"},
 	{{"~" MOVED(A, B), "", ""}, ""},
-	{{"~" MOVED(A, B), MOVED(A, B), ""}, "the address, from " A " to " B " (2 of 3 regions)"},
-	{{SLOWER(2500), SLOWER(1500), SLOWER(3000)}, "the time to the first byte, from 40 ms to 1.5 s (2 of 3 regions)"},
+	{{"~" MOVED(A, B), MOVED(A, B), ""}, "the address, from " A " to " B " (at least 2 of 3 regions)"},
+	{{SLOWER(2500), SLOWER(1500), SLOWER(3000)}, "the time to the first byte, from 40 ms to 1.5 s (at least 2 of 3 regions)"},
 	{{SLOWER(2500), EDITED(9), EDITED(5)},
-		"the monitor was edited 5 s earlier: target, a, b and 2 more; the time to the first byte, from 40 ms to 2.5 s (1 of 3 regions)"},
+		"the monitor was edited 5 s earlier: target, a, b and 2 more; the time to the first byte, from 40 ms to 2.5 s (at least 1 of 3 regions)"},
 };
 // clang-format on
 

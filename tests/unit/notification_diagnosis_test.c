@@ -22,7 +22,7 @@
 #define MOVED    "{'what':'address','from':'10.0.0.12','to':'10.0.0.99'," IN_TWO "}"
 #define HOSTILE  "{'what':'redirect','to':'https://x.example/<!channel>@everyone'," IN_TWO "}"
 #define EDITED   "{'what':'edit','options':['timeout'],'before_ms':5000," IN_TWO "}"
-#define RESPONSE "'observed':{'body_excerpt':'pool <!here> exhausted','response_headers':[{'name':'Via','value':'1.1 inner'},{'name':'X-Served-By','value':'inner-3'},{'name':'CF-Ray','value':'8f1-NRT'}]}"
+#define RESPONSE "'observed':{'body_excerpt':'pool <!here> exhausted','response_headers':[{'name':'Via','value':'1.1 inner'},{'name':'X-Served-By','value':'inner-3'},{'name':'X-Cache','value':'MISS from inner'},{'name':'Cache-Status','value':'inner; hit'},{'name':'CF-Ray','value':'8f1-NRT'}]}"
 #define PATHS    "'paths':{'failing':{'probe':'tokyo-1','region':'tokyo','address':'192.0.2.1','port':443,'hops':[{'address':'<!here>@everyone'}]}}"
 #define OTHER_ROWS \
 	"'reason':{'code':'tcp.timeout'}," PATHS "," \
@@ -87,7 +87,7 @@ static void each_reader_gets_its_rows(void **state UNUSED)
 		const char *present, *absent;
 	} table[] = {
 		{&diagnosed, OPENED, {0},
-			"\nWhat changed: the address, from 10.0.0.12 to 10.0.0.99 (2 of 5 "
+			"\nWhat changed: the address, from 10.0.0.12 to 10.0.0.99 (at least 2 of 5 "
 			"regions); a new redirect to ",
 			"edited"},
 		{&diagnosed, OPENED, {0},
@@ -96,6 +96,7 @@ static void each_reader_gets_its_rows(void **state UNUSED)
 		{&plain, OPENED, {0}, "\nSeen from: paris, tokyo\n", "Works from"},
 		{&regional, OPENED, {0}, "\nError: status 502, expected 200\n", NULL},
 		{&traced, OPENED, {0}, "\nWhere it stops: from tokyo, the last router ", "tokyo-1"},
+		{&traced, OPENED, {0}, " on port 443 (at the start of the outage)\n", NULL},
 		{&traced, OPENED, {.language = NOTIFICATION_JAPANESE},
 			"\n途切れる場所: tokyo からは、", "router"},
 		{&traced_elsewhere, OPENED, {0}, "\nWhere it stops: from tokyo to 192.0.2.1, ",
@@ -108,13 +109,14 @@ static void each_reader_gets_its_rows(void **state UNUSED)
 		{&diagnosed, RECOVERED, {0}, NULL, "What changed"},
 		{&diagnosed, RECOVERED, {0}, NULL, "Works from"},
 		{&diagnosed, OPENED, {.language = NOTIFICATION_JAPANESE},
-			"\n変化: アドレス（10.0.0.12 → 10.0.0.99）（5リージョン中2）、", "regions"},
+			"\n変化: アドレス（10.0.0.12 → 10.0.0.99）（5リージョン中2以上）、",
+			"regions"},
 		{&diagnosed, OPENED, {.audience = NOTIFICATION_FOR_CUSTOMERS},
-			"What changed: the address (2 of 5 regions)", "10.0.0."},
+			"What changed: the address (at least 2 of 5 regions)", "10.0.0."},
 		{&diagnosed, OPENED, {.text = as_text}, "\nWorks from: ohio\n", NULL},
 		{&diagnosed, OPENED, {.text = as_rows}, "\nWorks from: ohio\n", NULL},
 		{&diagnosed, OPENED, {.text = as_response},
-			"Via: 1.1 inner; X-Served-By: inner-3; CF-Ray: 8f1-NRT | pool <!here> exhausted",
+			"Via: 1.1 inner; X-Served-By: inner-3; X-Cache: MISS from inner; Cache-Status: inner; hit; CF-Ray: 8f1-NRT | pool <!here> exhausted",
 			NULL},
 		{&diagnosed, OPENED, {.text = as_response, .audience = NOTIFICATION_FOR_CUSTOMERS},
 			"CF-Ray: 8f1-NRT", "inner"},
@@ -169,6 +171,18 @@ static void short_forms_do_not_change(void **state UNUSED)
 		free(before);
 		free(after);
 	}
+}
+
+static void an_sms_counts_the_regions_that_fail_now(void **state UNUSED)
+{
+	static const struct sample worse = {STATUS_503, TWO_DOWN
+					   ",'regions':{'failing':['ohio','paris','tokyo']}"},
+				   better = {
+					   STATUS_503, TWO_DOWN ",'regions':{'failing':['paris']}"};
+
+	assert_text(short_forms(&plain, (struct notification_style){0}), "from 2 of 3", NULL);
+	assert_text(short_forms(&worse, (struct notification_style){0}), "from 3 of 3", NULL);
+	assert_text(short_forms(&better, (struct notification_style){0}), "only from paris", NULL);
 }
 
 /* An alert with every row that an open one can have. */
@@ -246,6 +260,7 @@ int main(void)
 		cmocka_unit_test(each_reader_gets_its_rows),
 		cmocka_unit_test(a_target_mentions_nobody),
 		cmocka_unit_test(short_forms_do_not_change),
+		cmocka_unit_test(an_sms_counts_the_regions_that_fail_now),
 		cmocka_unit_test(all_rows_fit),
 		cmocka_unit_test(the_link_survives_every_limit),
 		cmocka_unit_test(a_digest_states_a_shared_change_once),
