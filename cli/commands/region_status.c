@@ -8,6 +8,7 @@
 #include "proto/base/member.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/duration.h"
 
 #include <inttypes.h>
@@ -42,9 +43,13 @@ static void add_failures(struct table *t, const json_t *failures)
 	size_t i;
 
 	buf_init(&line, SIZE_MAX / 2);
-	for (i = 0; i < json_array_size(monitors) && i < NAMED_MAX; i++)
-		ensure(buf_printf(&line, "%s%s", i ? ", " : "",
-			       member_text_or_empty(json_array_get(monitors, i), "name")) == 0);
+	for (i = 0; i < json_array_size(monitors) && i < NAMED_MAX; i++) {
+		const json_t *monitor = json_array_get(monitors, i);
+		const char *organization = member_text_or_empty(monitor, "organization");
+		bool is_default = strcmp(organization, ORGANIZATION_DEFAULT) == 0;
+		ensure(buf_printf(&line, "%s%s%s%s", i ? ", " : "", is_default ? "" : organization,
+			       is_default ? "" : "/", member_text_or_empty(monitor, "name")) == 0);
+	}
 	if (count > (int64_t)i)
 		ensure(buf_printf(&line, " and %" PRId64 " more", count - (int64_t)i) == 0);
 	table_add(t, count > 0 ? buf_text(&line) : NULL);

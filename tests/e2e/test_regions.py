@@ -56,6 +56,8 @@ def test_region_status(lab: Lab) -> None:
     w.harm("down", ("blog", "search"), "tokyo")
     w.wait_status("trouble", tokyo="failing")
     wait_for(lambda: sorted(only_in_tokyo()) == ["blog", "docs", "search"], "three sites", 60)
+    named = re.search(r"(?m)^tokyo .*  (.+)$", lab.cli(c, "region", "status").stdout)
+    equal(named and sorted(named[1].split(", ")), ["acme/blog", "docs", "search"], "the monitors that fail only there")
     equal((only_in_tokyo(key=acme), w.status(key=acme)["tokyo"]["monitors"], w.status(key=acme)["tokyo"]["failing"]), (["blog"], 1, 1), "a customer's figures")
     equal([c.api.get(f"{V1}/monitors/{ids['docs']}/{part}", key=acme).status for part in ("regions", "regional-outages")], [404, 404], "another's monitor")
     equal(c.api.must("GET", f"{V1}/overview/checks?ids={ids['docs']}", key=acme)["items"], [], "another's checks")
