@@ -127,6 +127,8 @@ static void follow_taken(struct judge *j, struct case_file *c)
 			     (c->kind == KIND_CHANGED &&
 				     k->content_s >= c->taken_s - 2 * DETECT_S && k->contents > 1));
 	renewed |= c->kind == KIND_CERTIFICATE && c->unconfirmed && k->certificate_confirmed;
+	/* The outage that a person has closed may be over, although the quorum is still lost. */
+	renewed |= c->kind == KIND_UNDETERMINED && c->dismissed && cause->least < c->taken_level;
 	bool may_end = cause->least == LEVEL_NONE && (c->dismissed || !(c->open & BIT(TO_LOG)));
 	bool may_return = !c->dismissed && cause->maybe_suspended_s >= j->now_s - SLACK_S;
 
@@ -193,6 +195,9 @@ static void step_case(struct judge *j, struct case_file *c)
 
 	if (c->kind == KIND_UNDETERMINED) /* for people, a critical one is an outage too */
 		s.due_as.down = cause->shown >= LEVEL_CRITICAL ? MAYBE : NO;
+	/* The update that makes it critical already has the routes of that severity. */
+	if (selectors.critical == NO && cause->most == LEVEL_CRITICAL)
+		s.owed_as.critical = MAYBE;
 	if (cause->unsuspended_s < j->now_s - SLACK_S ||
 		(c->taken == YES && c->taken_s < j->now_s - SLACK_S))
 		s.runs = NO;

@@ -198,10 +198,13 @@ static struct sight see_failures(struct judge *j, int monitor, enum kind kind)
 		    knowledge_is_checked(j, monitor) &&
 		    j->of[monitor].maybe_down_s < j->now_s - FAILURES_WINDOW_S;
 	bool gone = !may_have_failed(j, monitor, j->now_s) && count_served(j, monitor) >= QUORUM;
+	int liars = 0;
 
-	/* Without a quorum, brief outages are never confirmed, and look like failures of some requests. */
-	bool is_unconfirmed =
-		j->of[monitor].blind_s == j->now_s && may_have_failed(j, monitor, j->now_s);
+	for (int p = 0; p < PROBES; p++)
+		liars += w->probe[p] == PROBE_LIES;
+	/* Without an honest quorum, brief outages are never confirmed, and look like failures of some requests. */
+	bool is_unconfirmed = (j->of[monitor].blind_s == j->now_s || liars >= QUORUM) &&
+			      may_have_failed(j, monitor, j->now_s);
 	if ((w->site[monitor] >= SITE_FLAKY || is_unconfirmed) && !is_job &&
 		!world_is(w, monitor, WITH_PING))
 		*flaky_s = j->now_s;

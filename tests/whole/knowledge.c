@@ -244,8 +244,7 @@ static void follow_alert(struct judge *j, int monitor, const struct knowledge *p
 
 static bool is_silenced(const struct judge *j, int monitor)
 {
-	return j->now_s < j->world.set.monitor[monitor].muted_until_s ||
-	       j->now_s < j->world.set.monitor[monitor].window_until_s ||
+	return world_is_silenced(&j->world, monitor, j->now_s) ||
 	       j->world.set.monitor[monitor].paused;
 }
 

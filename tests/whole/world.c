@@ -5,6 +5,7 @@
 #include "quorate/alert_kind.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 const char *const monitor_names[] = {"switch", "shop", "wiki", NULL};
 const char *const subject_names[] = {"switch", "shop", "wiki", "slo", "probes", NULL};
@@ -145,8 +146,18 @@ static void set_findings(struct world *w, int monitor, int extent, int finding)
 		w->finds[monitor][p] = (enum finding)finding;
 }
 
-static void extend(int *until_s, const struct action *a)
+bool world_is_silenced(const struct world *w, int monitor, int now_s)
 {
+	return (now_s < w->set.monitor[monitor].muted_until_s ||
+		       now_s < w->set.monitor[monitor].window_until_s) &&
+	       (now_s == 0 || now_s != w->set.monitor[monitor].gap_s);
+}
+
+static void extend(struct settings *s, int *until_s, const struct action *a)
+{
+	if (a->at_s ==
+		MAX(s->monitor[a->object].muted_until_s, s->monitor[a->object].window_until_s))
+		s->monitor[a->object].gap_s = a->at_s;
 	if (*until_s < a->at_s + a->value)
 		*until_s = a->at_s + a->value;
 }
@@ -155,13 +166,13 @@ static void apply_to_settings(struct settings *s, const struct action *a)
 {
 	switch (a->verb) {
 	case DO_MUTE:
-		extend(&s->monitor[a->object].muted_until_s, a);
+		extend(s, &s->monitor[a->object].muted_until_s, a);
 		break;
 	case DO_UNMUTE:
 		s->monitor[a->object].muted_until_s = 0;
 		break;
 	case DO_WINDOW:
-		extend(&s->monitor[a->object].window_until_s, a);
+		extend(s, &s->monitor[a->object].window_until_s, a);
 		break;
 	case DO_END_WINDOW:
 		s->monitor[a->object].window_until_s = 0;
@@ -172,7 +183,7 @@ static void apply_to_settings(struct settings *s, const struct action *a)
 		break;
 	case DO_TAKE:
 		s->substitute = a->object ? TO_KEN : TO_YUKI;
-		extend(&s->substitute_until_s, a);
+		extend(s, &s->substitute_until_s, a);
 		break;
 	case DO_SET:
 		s->option[a->object] = a->value;

@@ -226,6 +226,7 @@ struct settings {
 	bool option[OPTIONS], route[ROUTES];
 	struct {
 		int renames, edits, muted_until_s, window_until_s;
+		int gap_s; /* in which a mute or a window ended, just before the next one began */
 		bool moved, paused, retimed;
 	} monitor[MONITORS];
 	int channel_renames[CHANNELS];
@@ -259,6 +260,8 @@ int64_t world_origin_wall_ms(void);
 bool world_allows(const struct world *w, const struct action *a);
 int world_seats(const struct world *w, enum extent extent);
 bool world_has(const struct world *w, int monitor);
+/* Whether a mute or a maintenance covers the whole second NOW_S. */
+bool world_is_silenced(const struct world *w, int monitor, int now_s);
 /* The number of the server; that of the shop and the wiki is 0. */
 int world_server(const struct world *w, int monitor);
 bool world_is(const struct world *w, int monitor, enum variant type);

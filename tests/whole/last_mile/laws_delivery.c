@@ -41,8 +41,12 @@ static void judge_text(struct court *c, enum way way, const char *text)
 			"%s reports the person's own key press", way_names[way]);
 	bool overtakes = needs_wakes(way) &&
 			 ((line->informed && reading_alarms(text)) || is_handing_on(c, way));
-	/* As soon as a provider accepts one of the messages that have failed, all of them are sent. */
-	if (!overtakes && !line->repeats && c->now_s > line->failed_s + SLACK_S)
+	/*
+	 * As soon as a provider accepts one of the messages that have failed, all of them are sent.
+	 * A retry that succeeds begins no digest period.
+	 */
+	if (!overtakes && !line->repeats && c->now_s > line->failed_s + SLACK_S &&
+		line->accepted_s != line->failed_s)
 		court_require(c, LAW_SPARED,
 			report || c->now_s + SLACK_S >= line->accepted_s + DIGEST_S,
 			"%s gets two messages within %d s", way_names[way],
@@ -189,7 +193,9 @@ void delivery_take(struct court *c, const json_t *entry)
 		take_text(c, way, service, value_text(entry, "text", ""));
 	else if (service == SERVICE_WORKS)
 		take_pager_event(c, json_object_get(entry, "event"));
-	if (service != SERVICE_WORKS || line->failing)
+	/* After a restart, the repetition of a successful retry is followed by the other retries. */
+	if (service != SERVICE_WORKS || line->failing ||
+		(line->repeats && line->accepted_s == line->failed_s))
 		line->failed_s = c->now_s;
 	line->failing = service != SERVICE_WORKS;
 	if (service == SERVICE_WORKS) {

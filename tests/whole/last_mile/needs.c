@@ -27,8 +27,7 @@ int needs_backup(const struct court *c)
 
 static bool is_silenced(const struct court *c, int monitor)
 {
-	return c->now_s < c->world.set.monitor[monitor].muted_until_s ||
-	       c->now_s < c->world.set.monitor[monitor].window_until_s;
+	return world_is_silenced(&c->world, monitor, c->now_s);
 }
 
 bool needs_is_handled(const struct court *c, int monitor)

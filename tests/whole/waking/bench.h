@@ -37,8 +37,8 @@ struct target {
 	bool is_confirmed; /* a seat has had two successful votes in a row since the last failure */
 	int recovered_at_s; /* it worked, and that was confirmed */
 	int crawling_s, crawled_at_s, below_critical_s;
-	bool is_unsteady;  /* the last failure began less than wake_after behind another one */
-	bool is_covered;   /* the present failure is acknowledged in quorate */
+	bool is_unsteady; /* the last failure began less than wake_after behind another one */
+	bool is_covered;  /* the present failure is acknowledged in quorate */
 	/* What it may believe. */
 	int may_fail_at_s, may_fail_from_s, may_be_slow_s, may_be_slow_at_s;
 	int may_be_down_at_s, may_be_down_from_s; /* until votes can confirm a recovery */
@@ -79,6 +79,7 @@ struct concern {
 	int alarmed_at_s;          /* by a wake-up for this monitor or its server */
 	bool was_left_out;         /* of a wake-up for its server, during the present failure */
 	bool is_resolved_by_hand;
+	int no_votes_paged_s; /* the last page because no seat voted; 0: none */
 	/* A page of her incident was for an outage that had been total for the wait: surely, or possibly. */
 	bool knows_total, may_know_total;
 	bool is_half_replaced; /* a request to resolve her incident has failed, and may have had its effect */

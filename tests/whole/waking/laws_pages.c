@@ -121,7 +121,7 @@ static void note_neighbors(struct bench *b, const struct concern *c, bool is_fir
 			b->now_s - t->may_be_down_from_s + (other != c ? CHECKS_S : 0) >=
 			bench_wait_s(b);
 		other->was_left_out |=
-			is_first && !other->is_woken &&
+			is_first && !other->is_woken && other->no_votes_paged_s <= b->quorum_at_s &&
 			MIN(t->failing_s, c->ready_s) >= CONFIRM_S &&
 			b->now_s - b->world.set.monitor[m].muted_until_s >= CONFIRM_S;
 	}

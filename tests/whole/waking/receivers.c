@@ -72,8 +72,11 @@ static void take_trigger(struct bench *b, json_t *event, const char *key)
 	if (!is_about_monitor(m))
 		return;
 	if (problem_of(m) == PROBLEM_NO_VOTES) {
-		if (pages)
-			pages_judge_length(b, &b->concern[PAGER][m->subject][PROBLEM_OUTAGE]);
+		struct concern *outage = &b->concern[PAGER][m->subject][PROBLEM_OUTAGE];
+		if (pages) {
+			pages_judge_length(b, outage);
+			outage->no_votes_paged_s = b->now_s;
+		}
 		return;
 	}
 	struct concern *c = &b->concern[PAGER][m->subject][problem_of(m)];
@@ -150,8 +153,10 @@ static void take_loud_items(struct bench *b, struct concern **items, int n, bool
 			items[i]->had |= b->target[items[i]->monitor].had;
 		if (is_reminder && items[i]->is_woken)
 			continue;
+		/* An undetermined alert that becomes critical again wakes by itself too. */
+		bool returns = n > 1 && items[i]->is_woken && b->no_quorum_at_s > b->quorum_at_s;
 		pages_note(b, items[i]);
-		items[i]->is_vague = is_mixed || bench_is_muted(b, items[i]->monitor);
+		items[i]->is_vague = is_mixed || returns || bench_is_muted(b, items[i]->monitor);
 	}
 }
 
