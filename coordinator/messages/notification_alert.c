@@ -492,7 +492,7 @@ char *notification_format_regions(const struct notification *n)
 	free(list_regions(votes, seen, has_fate, "counted"));
 	free(list_regions(votes, seen, has_fate, "absent"));
 	size_t all = json_object_size(seen), down_now = notification_count_failing_regions(alert);
-	/* The votes are those of the last change of the reason, and more regions may fail by now. */
+	/* The votes date from the last change of the reason. Other regions may fail by now. */
 	if (down_now > 0 && down_now <= all) {
 		down = down_now;
 		free(failing);
