@@ -187,15 +187,16 @@ void delivery_take(struct court *c, const json_t *entry)
 	enum service service = (enum service)value_int(entry, "service", 0);
 	struct line *line = &c->line[way];
 
+	/* After a restart, the repetition of a successful retry is followed by the other retries. */
+	if (line->repeats && line->accepted_s == line->failed_s)
+		line->failed_s = c->now_s;
 	if (way_medium(way) == BY_PHONE)
 		take_ring(c, way, service);
 	else if (way != WAY_PAGER)
 		take_text(c, way, service, value_text(entry, "text", ""));
 	else if (service == SERVICE_WORKS)
 		take_pager_event(c, json_object_get(entry, "event"));
-	/* After a restart, the repetition of a successful retry is followed by the other retries. */
-	if (service != SERVICE_WORKS || line->failing ||
-		(line->repeats && line->accepted_s == line->failed_s))
+	if (service != SERVICE_WORKS || line->failing)
 		line->failed_s = c->now_s;
 	line->failing = service != SERVICE_WORKS;
 	if (service == SERVICE_WORKS) {
