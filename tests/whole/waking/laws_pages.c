@@ -108,6 +108,12 @@ void pages_judge(struct bench *b, const struct concern *c, bool is_reminder)
 		"woken again after %d s, although it is neither over nor worse", ago_s);
 }
 
+/* An alert that has paged because no seat voted keeps that incident until the quorum returns. */
+static bool has_own_incident(const struct bench *b, const struct concern *c)
+{
+	return c->no_votes_paged_s > b->quorum_at_s;
+}
+
 /* An outage of the same server that all seats show belongs to this wake-up, unless a setting holds it back. */
 static void note_neighbors(struct bench *b, const struct concern *c, bool is_first)
 {
@@ -121,8 +127,8 @@ static void note_neighbors(struct bench *b, const struct concern *c, bool is_fir
 			b->now_s - t->may_be_down_from_s + (other != c ? CHECKS_S : 0) >=
 			bench_wait_s(b);
 		other->was_left_out |=
-			is_first && !other->is_woken && other->no_votes_paged_s <= b->quorum_at_s &&
-			MIN(t->failing_s, c->ready_s) >= CONFIRM_S &&
+			is_first && !other->is_woken && !has_own_incident(b, c) &&
+			!has_own_incident(b, other) && MIN(t->failing_s, c->ready_s) >= CONFIRM_S &&
 			b->now_s - b->world.set.monitor[m].muted_until_s >= CONFIRM_S;
 	}
 }

@@ -58,15 +58,21 @@ static bool has_just_paged(const struct bench *b, const struct concern *c, const
 	return false;
 }
 
-static void take_trigger(struct bench *b, json_t *event, const char *key)
+static void read_trigger(json_t *event, struct message m[MESSAGES_MAX])
 {
 	json_t *entry = json_pack("{s:i, s:O}", "to", TO_PAGER, "body", event);
-	struct message m[MESSAGES_MAX];
-	bool pages = !json_object_get(b->incidents, key);
 
 	(void)message_read(entry, m);
 	json_decref(entry);
 	m->subject = world_find(monitor_names, value_text(event, "payload.source", ""));
+}
+
+static void take_trigger(struct bench *b, json_t *event, const char *key)
+{
+	struct message m[MESSAGES_MAX];
+	bool pages = !json_object_get(b->incidents, key);
+
+	read_trigger(event, m);
 	if (pages)
 		json_object_set_new(b->incidents, key, json_integer(b->now_s));
 	if (!is_about_monitor(m))
@@ -110,9 +116,16 @@ static void take_resolve(struct bench *b, const char *key, const json_t *record,
 				endings_take(b, &b->concern[PAGER][m][p]);
 }
 
-static void take_failed_request(struct bench *b, const json_t *event)
+static void take_failed_request(struct bench *b, json_t *event)
 {
-	b->has_page_failed |= text_same(value_text(event, "event_action", ""), "trigger");
+	if (text_same(value_text(event, "event_action", ""), "trigger")) {
+		struct message m[MESSAGES_MAX];
+		b->has_page_failed = true;
+		read_trigger(event, m);
+		/* The request may have opened an incident. */
+		if (is_about_monitor(m) && problem_of(m) == PROBLEM_NO_VOTES)
+			b->concern[PAGER][m->subject][PROBLEM_OUTAGE].no_votes_paged_s = b->now_s;
+	}
 	for (int m = 0; m < MONITORS; m++) {
 		struct concern *c = &b->concern[PAGER][m][PROBLEM_OUTAGE];
 		c->is_half_replaced |= c->is_woken && is_event(event, "resolve", c->key);
