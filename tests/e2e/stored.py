@@ -95,6 +95,8 @@ class State:
         api = self.coordinator.api
         out["with defaults"] = without(api.items("/api/v1/monitors?effective=true"), ("state", "since", "rule"))
         out["alerts explained"] = [api.must("GET", f"/api/v1/alerts/{a['case']}/explain") for a in out["alert list"]["items"]]
+        for explained in out["alerts explained"]:  # these are the present votes; the list has the stored regions
+            explained["alert"].pop("regions", None)
         return out
 
     def scrape(self) -> list[str]:
