@@ -167,6 +167,7 @@ def open_sample(lab: Lab, version: str) -> None:
     equal(set(stored), KINDS, "the kinds in the sample")
     for alerts in (shown, stored):  # the first review of the alerts derives it anew, before or after the request above
         alerts["objective"].pop("follows_outages", None)
+    regions = {kind: alert.pop("regions") for kind, alert in stored.items() if "regions" in alert}  # present votes, which need the probes
     for kind, alert in stored.items():
         equal(shown.get(kind), alert, f"the {kind} alert")
     if version != FIRST and os.environ.get("FULL") != "1":  # the rest takes a minute
@@ -177,6 +178,7 @@ def open_sample(lab: Lab, version: str) -> None:
     world.wait_reports(12)  # longer than the period in which objectives are counted
     world.wait_delivered()
     equal([(a["case"], a["state"]) for a in world.open_alerts()], [(a["case"], a["state"]) for a in facts["alerts"]], "the open alerts")
+    equal({a["kind"]: a.get("regions") for a in world.open_alerts() if a["kind"] in regions}, regions, "who sees the outages")
     equal(receiver.deliveries, [], "messages while nothing changes")
     world.stop()
 
