@@ -5,6 +5,7 @@
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/cluster/alert_snapshot_files.h"
 #include "coordinator/cluster/partner.h"
+#include "coordinator/door/peer_request.h"
 #include "coordinator/door/snapshot_link.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
@@ -38,7 +39,7 @@ struct peer {
 	struct alert_snapshots *snapshots;
 	char address[RUNS_ADDRESS_SIZE]; /* "": this entry is unused */
 	struct partner *partner;
-	struct snapshot_link *link; /* NULL: nothing is being sent */
+	struct peer_request *link; /* NULL: nothing is being sent */
 	/* The newest version that the peer has, and the newest being sent. */
 	int64_t version, sent_version;
 	bool failed; /* the last attempt failed */
@@ -178,7 +179,8 @@ static void send_to(struct peer *p)
 	const struct door *door = p->snapshots->c->door;
 	p->sent_at_ms = clock_now_ms();
 	if (door && partner_find(p->partner, &address, &address_bytes))
-		p->link = snapshot_link_start(door, &address, address_bytes, line, sent_cb, p);
+		p->link = peer_request_send_snapshots(
+			door, &address, address_bytes, line, sent_cb, p);
 	else
 		p->failed = true;
 	free(line);
@@ -186,7 +188,7 @@ static void send_to(struct peer *p)
 
 static void peer_clear(struct peer *p)
 {
-	snapshot_link_stop(p->link);
+	peer_request_stop(p->link);
 	if (p->partner)
 		partner_free(p->partner);
 	*p = (struct peer){0};
@@ -206,7 +208,7 @@ static void update_peers(struct alert_snapshots *m)
 		if (strcmp(address, p->address) == 0)
 			continue;
 		struct partner *partner = p->partner ? p->partner : partner_new(m->c->loop);
-		snapshot_link_stop(p->link);
+		peer_request_stop(p->link);
 		*p = (struct peer){.snapshots = m, .partner = partner};
 		memcpy(p->address, address, strlen(address) + 1);
 		partner_set(partner, address);

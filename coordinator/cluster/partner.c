@@ -30,17 +30,25 @@ struct partner {
 	int64_t lookup_at_ms;
 };
 
+struct addrinfo *partner_resolve(const char *address)
+{
+	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
+	const struct url url = url_split(address);
+	char *host = mem_strndup(url.host.at, url.host.n);
+	struct addrinfo *found;
+
+	if (getaddrinfo(host, url.port.at, &hints, &found) != 0)
+		found = NULL;
+	free(host);
+	return found;
+}
+
 /* Runs in its own thread. */
 static void look_up(void *partner)
 {
 	struct partner *p = partner;
-	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
-	const struct url url = url_split(p->lookup_name);
-	char *host = mem_strndup(url.host.at, url.host.n);
 
-	if (getaddrinfo(host, url.port.at, &hints, &p->found) != 0)
-		p->found = NULL;
-	free(host);
+	p->found = partner_resolve(p->lookup_name);
 }
 
 static void start_lookup(void *partner);

@@ -7,6 +7,7 @@
 
 #include <sys/socket.h>
 
+struct addrinfo;
 struct partner;
 struct partner *partner_new(struct loop *loop);
 void partner_free(struct partner *p);
@@ -17,5 +18,9 @@ bool partner_find(void *partner, struct sockaddr_storage *out, socklen_t *size_b
 /* The address that partner_find() returned at FOUND_AT_MS has failed. It returns the name's next
  * address from now on. */
 void partner_failed(void *partner, int64_t found_at_ms);
+
+/* Resolves ADDRESS, and blocks. The caller frees the result with freeaddrinfo(); NULL: it has
+ * failed. */
+struct addrinfo *partner_resolve(const char *address);
 
 #endif

@@ -32,7 +32,7 @@ static void respond_unavailable(struct visitor *v, const char *why)
 	const char *body =
 		h->has_database(h->database_arg)
 			? PROBLEM("no coordinator is active at the moment; another one takes over within seconds")
-			: PROBLEM("this standby cannot reach the database, so it can neither take over nor find the active coordinator; if that one has stopped, nobody is notified until the database is back");
+			: PROBLEM("this standby cannot reach the database, so it cannot take over, and the active coordinator does not respond; if that one has stopped, nobody is notified until the database is back");
 	char response[512];
 	int size = snprintf(response, sizeof(response),
 		"HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nContent-Type: "
@@ -120,7 +120,7 @@ static void far_event_cb(struct bufferevent *far UNUSED, short what, void *arg)
 		send_preface(v);
 }
 
-struct bufferevent *handover_client(const struct door *d)
+struct bufferevent *handover_client(struct loop *loop)
 {
 	SSL_CTX *context = SSL_CTX_new(TLS_client_method());
 
@@ -129,7 +129,7 @@ struct bufferevent *handover_client(const struct door *d)
 	SSL_CTX_free(context);
 	ensure(ssl && SSL_set_alpn_protos(ssl, alpn, sizeof(alpn) - 1) == 0);
 	struct bufferevent *far = bufferevent_openssl_socket_new(
-		loop_base(d->c->loop), -1, ssl, BUFFEREVENT_SSL_CONNECTING, BEV_OPT_CLOSE_ON_FREE);
+		loop_base(loop), -1, ssl, BUFFEREVENT_SSL_CONNECTING, BEV_OPT_CLOSE_ON_FREE);
 	ensure(far);
 	return far;
 }
@@ -147,7 +147,7 @@ void handover_begin(struct visitor *v)
 		return;
 	}
 	v->handover_at_ms = clock_now_ms();
-	v->far = handover_client(d);
+	v->far = handover_client(d->c->loop);
 	bufferevent_setcb(v->near, NULL, NULL, visitor_gone_cb, v);
 	bufferevent_setcb(v->far, preface_response_cb, NULL, far_event_cb, v);
 	bufferevent_enable(v->far, EV_READ | EV_WRITE);

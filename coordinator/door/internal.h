@@ -289,7 +289,7 @@ void handover_timed_out(struct visitor *v);
 /* Whether the door at the other end of FAR shows the key PIN or NEXT_PIN. */
 bool handover_is_partner(struct bufferevent *far, const char *pin, const char *next_pin);
 /* A TLS client for the door of another coordinator. It is not connected yet. */
-struct bufferevent *handover_client(const struct door *d);
+struct bufferevent *handover_client(struct loop *loop);
 /* Whether LINE is a response to a preface, and accepts it. */
 bool handover_is_accepted(const char *line, size_t size_bytes);
 

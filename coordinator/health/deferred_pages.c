@@ -2,17 +2,21 @@
 #include "coordinator/health/deferred_pages.h"
 
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/cluster/cluster.h"
 #include "coordinator/cluster/stand_by.h"
+#include "coordinator/health/database_page_file.h"
 #include "coordinator/notify/notify.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
+#include "proto/base/tick.h"
 #include "quorate/duration.h"
 #include "quorate/minmax.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* Longer than the reboot of a host. */
 #define STANDBY_WAKE_MS (15 * MINUTE_MS)
@@ -36,6 +40,8 @@ struct deferred_page {
 
 struct deferred_pages {
 	struct deferred_page page[DEFERRED_PROBLEM_COUNT];
+	struct timer save;          /* runs if the store is on PostgreSQL */
+	struct database_page saved; /* the content of the file */
 };
 
 /* The problem wakes when it has added up to this time, and is forgotten after as much calm. */
@@ -52,16 +58,20 @@ static json_t *data_of(const struct deferred_page *p)
 }
 
 /* The stored incident lets the next run resolve it. */
-static void wake(struct deferred_page *p)
+static void store_incident(const struct deferred_page *p)
 {
 	struct store_batch *b = store_batch_new(p->c->store);
-	json_t *data = data_of(p);
 	char name[ID_TEXT_SIZE];
 
-	p->incident = id_new();
-	store_put(b, STORE_INCIDENT, &p->incident, id_format(&p->incident, name), data);
+	store_put_new(b, STORE_INCIDENT, &p->incident, id_format(&p->incident, name), data_of(p));
 	store_submit_later(p->c->store, b);
-	alerts_post_coordinator_page(p->c->alerts, EVENT_DEGRADED, data);
+}
+
+static void wake(struct deferred_page *p)
+{
+	p->incident = id_new();
+	store_incident(p);
+	alerts_post_coordinator_page(p->c->alerts, EVENT_DEGRADED, data_of(p));
 }
 
 static void resolve(struct deferred_page *p)
@@ -113,19 +123,96 @@ void deferred_pages_follow(
 	review(p);
 }
 
+static void inherit(struct deferred_page *p, const struct id *incident)
+{
+	p->incident = *incident;
+	p->is_relapse = true; /* this run may not have noticed the problem yet */
+	p->changed_at_ms = clock_now_ms();
+	timer_set(&p->timer, 0);
+}
+
 bool deferred_pages_resume(struct deferred_pages *d, const struct id *id, const json_t *data)
 {
 	for (struct deferred_page *p = d->page; p < d->page + DEFERRED_PROBLEM_COUNT; p++) {
 		if (!text_same(member_text(data, keys[p->problem].part), keys[p->problem].name) ||
 			!id_is_zero(&p->incident))
 			continue;
-		p->incident = *id;
-		p->is_relapse = true; /* this run may not have noticed the problem yet */
-		p->changed_at_ms = clock_now_ms();
-		timer_set(&p->timer, 0);
+		inherit(p, id);
 		return true;
 	}
 	return false;
+}
+
+/* ---- the file, from which the next process continues the page about the database */
+
+/* The channels of coordinator.yml in whose outbox the page does not wait any more. */
+static json_t *progress_of(const struct deferred_page *p)
+{
+	const struct channel_conf *channel = p->c->conf.channels.item;
+	json_t *progress = json_object();
+
+	for (size_t i = 0; i < p->c->conf.channels.n && !id_is_zero(&p->incident); i++)
+		if (!notify_has_waking(p->c->notify, channel[i].name, ""))
+			json_object_set_new(progress, channel[i].name, json_true());
+	return progress;
+}
+
+/* EARLIER and the present members, because one that has left may return as the active one. */
+static json_t *peers_of(const struct coordinator *c, json_t *earlier)
+{
+	json_t *peers = earlier ? json_copy(earlier) : json_object();
+	struct members members = {0};
+
+	if (c->cluster)
+		cluster_members(c->cluster, &members);
+	if (json_object_size(peers) > 2 * LEASE_RUNS_MAX)
+		json_object_clear(peers);
+	for (int i = 0; i < members.n; i++)
+		json_object_set_new(peers, members.one[i].run.address, json_true());
+	return peers;
+}
+
+static void save_cb(void *pages)
+{
+	struct deferred_pages *d = pages;
+	const struct deferred_page *p = &d->page[DEFERRED_DATABASE];
+	struct database_page now = {
+		.waited_ms = p->detail ? p->earlier_ms + clock_now_ms() - p->changed_at_ms : UNSET,
+		.incident = p->incident,
+		.progress = progress_of(p),
+		.peers = peers_of(p->c, d->saved.peers)};
+	bool is_same = now.waited_ms == d->saved.waited_ms &&
+		       id_equal(&now.incident, &d->saved.incident) &&
+		       json_equal(now.progress, d->saved.progress) &&
+		       json_equal(now.peers, d->saved.peers);
+
+	tick_set(&d->save, SECOND_MS);
+	if (is_same || database_page_write(p->c->conf.state_dir, &now) == -1) {
+		database_page_clear(&now);
+		return;
+	}
+	database_page_clear(&d->saved);
+	d->saved = now;
+}
+
+void deferred_pages_start(struct deferred_pages *d)
+{
+	struct deferred_page *p = &d->page[DEFERRED_DATABASE];
+	const struct coordinator_conf *conf = &p->c->conf;
+	struct database_page left;
+
+	if (!conf->state_dir)
+		return;
+	bool exists = database_page_read(conf->state_dir, &left);
+	if (!id_is_zero(&left.incident) && id_is_zero(&p->incident)) {
+		inherit(p, &left.incident);
+		store_incident(p);
+	}
+	database_page_clear(&left);
+	if (strncmp(conf->store, "postgresql:", strlen("postgresql:")) == 0)
+		save_cb(d);
+	else if (exists)
+		database_page_remove(conf->state_dir);
 }
 
 bool deferred_pages_apply(const struct deferred_pages *d)
@@ -143,6 +230,7 @@ struct deferred_pages *deferred_pages_new(struct coordinator *c)
 		*p = (struct deferred_page){.c = c, .problem = problem};
 		timer_init(&p->timer, c->loop, review, p);
 	}
+	timer_init(&d->save, c->loop, save_cb, d);
 	return d;
 }
 
@@ -152,5 +240,7 @@ void deferred_pages_free(struct deferred_pages *d)
 		timer_clear(&p->timer);
 		free(p->detail);
 	}
+	timer_clear(&d->save);
+	database_page_clear(&d->saved);
 	free(d);
 }

@@ -368,6 +368,7 @@ struct own_problems *own_problems_open(struct coordinator *c)
 	timer_init(&all->recheck, c->loop, recheck, all);
 	all->listener = alerts_listen(c->alerts, on_event, all);
 	if (store_each(c->store, STORE_INCIDENT, load, all) == 0) {
+		deferred_pages_start(all->deferred);
 		announce_store_problems(all);
 		notify_on_trouble(c->notify, on_channel_trouble, all);
 		return all;

@@ -92,6 +92,7 @@ struct outgoing {
 	const char
 		*receipts; /* of the attempts before; NULL: none; borrowed until start returned */
 	const char *error; /* of the previous attempt; NULL: none; borrowed until start returned */
+	bool one_way;      /* the coordinator has no API, so the receiver cannot call back */
 };
 
 struct delivery; /* one attempt with one message; each type has a struct of its own */

@@ -163,6 +163,13 @@ int file_create(const char *path, const void *data, size_t size_bytes, mode_t mo
 			: close_with(fd, write_all(fd, data, size_bytes) == 0 ? fsync(fd) : -1);
 }
 
+int file_overwrite(const char *path, const void *data, size_t size_bytes, mode_t mode)
+{
+	int fd = open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, mode);
+
+	return fd == -1 ? -1 : close_with(fd, write_all(fd, data, size_bytes));
+}
+
 int file_replace_text(const char *path, const char *text, mode_t mode, unsigned flags)
 {
 	return file_replace(path, text, strlen(text), mode, flags);

@@ -38,5 +38,8 @@ MUST_CHECK int file_replace_text(const char *path, const char *text, mode_t mode
 /* Creates PATH, which must not exist, durably but not atomically. This suits a directory that is
  * renamed when it is complete. */
 MUST_CHECK int file_create(const char *path, const void *data, size_t size_bytes, mode_t mode);
+/* Writes over the beginning of PATH, neither atomically nor durably, and creates it if necessary.
+ * On most file systems this works on a full disk, if the file does not grow. */
+MUST_CHECK int file_overwrite(const char *path, const void *data, size_t size_bytes, mode_t mode);
 
 #endif

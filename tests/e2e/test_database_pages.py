@@ -1,14 +1,17 @@
 # SPDX-License-Identifier: MIT
 """When the failure of PostgreSQL itself pages, with wake_after. deferred_pages_test has the exact times."""
+import os
 import signal
+import time
 
-from lab import Coordinator, Lab, equal, wait_for
+from lab import Child, Coordinator, Lab, check, equal, free_port, read, wait_for
 from needs import needs
 from pager import Pager
-from peers import Receiver
+from peers import Receiver, run
 from postgresql import Postgresql
 from test_cluster import Pair
 from test_postgresql import coordinator_on
+from twilio import Twilio
 
 
 def fail_to_commit(coordinator: Coordinator) -> None:
@@ -75,3 +78,66 @@ def test_database_outage_pages_default(lab: Lab) -> None:
     wait_for(pager.pages, "the page", 60)
     server.start()
     wait_for(lambda: actions(pager)[-1] == "resolve", "its resolution", 60)
+
+
+def fail_to_start(coordinator: Coordinator) -> None:
+    Child.start(coordinator)
+    equal(coordinator.process.wait(90), 1, "the exit status of a start without the database")
+
+
+def fail_to_start_for(coordinator: Coordinator, seconds: float) -> None:
+    until = time.monotonic() + seconds
+    wait_for(lambda: fail_to_start(coordinator) or time.monotonic() > until, "failed starts", seconds + 90)
+
+
+@needs("netns", "root", "servers", seconds=25)
+def test_database_page_survives_restart(lab: Lab) -> None:
+    """The disk is full, the database stops, and the coordinator is restarted during the wait. Its failed starts page once, and call each
+    number once. The start that finds the database resolves the incident."""
+    numbers = ["+819000000001", "+819000000002"]
+    server, pager, twilio = Postgresql(lab).start(), Pager(lab, "pager"), Twilio(lab, {number: lambda call: None for number in numbers})
+    phone = {"name": "phone", "phone": numbers, "from": "+815000000000", "account": twilio.account, "token": twilio.token,
+             "api_url": twilio.url, "callback_url": "https://127.0.0.1:1/"}
+    c = coordinator_on(lab, server, wake_after="1h", channels=[pager.channel, phone])
+    c.ends = (*c.ends, 1)
+    run("mount", "-t", "tmpfs", "-o", "size=1m,mode=700", "tmpfs", c.dir)
+    lab.closers.append(lambda: run("umount", "-l", c.dir))
+    c.start(60)
+    free = os.statvfs(c.dir)
+    with open(os.path.join(c.dir, "filler"), "wb") as filler:
+        filler.write(bytes(free.f_bavail * free.f_frsize))
+    server.crash()
+    fail_to_commit(c)
+    c.kill()
+    c.configure(wake_after="3s")
+    wait_for(lambda: fail_to_start(c) or pager.pages(), "the page")
+    fail_to_start_for(c, 4)
+    equal((actions(pager), [call.fields["To"] for call in twilio.calls]), (["resolve", "trigger"], numbers), "one page, and one call each")
+    check(b"cannot start, so nothing is monitored" in pager.deliveries[-1].body, "the page says what this means")
+    check("<Say" in twilio.calls[0].fields["Twiml"] and "Url" not in twilio.calls[0].fields, "a call needs no callback")
+    os.remove(os.path.join(c.dir, "filler"))
+    server.start()
+    c.start(60)
+    wait_for(lambda: actions(pager) == ["resolve", "trigger", "resolve"], "the resolution")
+
+
+@needs("netns", "root", "servers", "slow", seconds=40)
+def test_database_page_in_pair(lab: Lab) -> None:
+    """A coordinator that cannot start pages only when the other one is not active, and resolves the incident as a standby."""
+    pager = Pager(lab, "pager")
+    pair = Pair(lab, alone=True, wake_after="3s", channels=[pager.channel])
+    first, second = pair.all
+    pair.stand_by(second)
+    wait_for(lambda: pair.addresses[1] in read(os.path.join(first.dir, "database-page.json")), "the first to know the second")
+    first.kill()
+    wait_for(lambda: "coordinator.started" in second.text(), "the takeover")
+    first.configure(store=f"postgresql://quorate@127.0.0.1:{free_port()}/quorate")
+    fail_to_start_for(first, 7)
+    equal(actions(pager), [], "pages while the second is active")
+    second.kill()
+    wait_for(lambda: fail_to_start(first) or pager.pages(), "the page")
+    second.start(60)
+    first.configure(store=pair.server.address)
+    pair.stand_by(first)
+    wait_for(lambda: not os.path.exists(os.path.join(first.dir, "database-page.json")), "the standby to forget the page")
+    equal(actions(pager), ["resolve", "trigger", "resolve"], "one incident")

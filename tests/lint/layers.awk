@@ -220,7 +220,7 @@ BEGIN {
 	except("probe/net/resolver_channel.c") # for c-ares
 	except("probe/net/net.c probe/daemon_requests.c") # route lookups, which send nothing
 	except("proto/base/unix_socket.c probe/checks/browser.c probe/commands/doctor_browser.c coordinator/door/visitor.c") # Unix sockets
-	except("coordinator/door/handover.c coordinator/door/snapshot_link.c") # between coordinators
+	except("coordinator/door/handover.c coordinator/door/peer_request.c") # between coordinators
 	except("probe/commands/doctor_link.c probe/commands/doctor_visit.c cli/commands/setup_system.c") # test a path to the coordinator
 
 	job("curl_easy_(init|duphandle) *[(]", "an HTTP request is made with http_request_new()")

@@ -4,7 +4,9 @@
 #include "tests/unit/virtual_time.h"
 
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/cluster/without_membership.h"
 #include "coordinator/coordinator.h"
+#include "coordinator/health/database_page.h"
 #include "coordinator/health/own_problems.h"
 #include "proto/base/text.h"
 
@@ -21,7 +23,7 @@ static struct world {
 	struct coordinator c;
 	struct own_problems *own_problems;
 	struct channel_conf conf;
-	bool is_unreachable;
+	bool is_unreachable, has_active_peer, receiver_fails;
 	int64_t began_at_ms;
 	char heard[512]; /* SECONDS:WHAT for each message */
 } w;
@@ -29,6 +31,17 @@ static struct world {
 bool store_is_unreachable(const struct store *store UNUSED, enum store_part part UNUSED)
 {
 	return w.is_unreachable;
+}
+
+char *without_membership_database_error(const struct store_place *place UNUSED)
+{
+	return w.is_unreachable ? mem_strdup("connection refused") : NULL;
+}
+
+bool without_membership_finds_active(const struct coordinator *c UNUSED,
+	const struct store_place *place UNUSED, const json_t *addresses UNUSED)
+{
+	return w.has_active_peer;
 }
 
 static const char *respond(const char *body)
@@ -45,11 +58,12 @@ static const char *respond(const char *body)
 		(int)((clock_now_ms() - w.began_at_ms) / SECOND_MS),
 		strchr(what, '.') ? strchr(what, '.') + 1 : what);
 	json_decref(m);
-	return OK200;
+	return w.receiver_fails ? ERROR500 : OK200;
 }
 
 static void open_world(const char *keys, int64_t wake_after_ms)
 {
+	static char location[] = "postgresql://db", address[] = "one:7443";
 	struct problems p = {0};
 	void *state;
 
@@ -60,7 +74,13 @@ static void open_world(const char *keys, int64_t wake_after_ms)
 	w = (struct world){.s = s,
 		.c = {.loop = s->f->loop, .store = s->f->store, .notify = s->notify},
 		.began_at_ms = clock_now_ms()};
-	w.c.conf.wake_after_ms = wake_after_ms;
+	w.c.curl = s->curl;
+	w.c.conf = (struct coordinator_conf){.wake_after_ms = wake_after_ms,
+		.state_dir = s->f->folder,
+		.store = location,
+		.cluster_address = address,
+		.channels = {.item = &w.conf, .n = 1}};
+	setenv("QUORATE_BOOT_ID", "first", 1);
 	s->receiver.respond = respond;
 	notify_set_times(s->notify, &outbox_times_standard);
 	w.c.alerts = alerts_new(w.c.store, s->notify, "http://q");
@@ -109,15 +129,39 @@ static void restart_run(void)
 	w.own_problems = own_problems_open(&w.c);
 }
 
+/* What could not be committed is lost with the process. */
+static void exit_run(void)
+{
+	own_problems_close(w.own_problems);
+	w.own_problems = NULL;
+}
+
+/* Every two seconds, as systemd does it. */
+static void fail_starts(int64_t for_ms)
+{
+	w.is_unreachable = true;
+	for (int64_t until_ms = clock_now_ms() + for_ms; clock_now_ms() < until_ms;) {
+		test_advance(w.c.loop, 2 * SECOND_MS);
+		database_page_note_failed_start(&w.c, NULL);
+	}
+}
+
 /*
  * A number in SCRIPT is seconds that pass. D: the database is unreachable. F: it is full. d: it works.
  * S: the standby is reported as missing, a minute after it was lost. s: it is back. R: a restart.
+ * X: the process exits. A number and x: its starts fail for so long. B: the host boots.
+ * A and a: another coordinator is active, and is not. N and n: the receiver fails, and works.
+ * W: without_database is wait.
  */
 static void play(const char *script)
 {
 	for (char *at = (char *)(uintptr_t)script; *at;) {
 		if (*at >= '0' && *at <= '9') {
-			test_advance(w.c.loop, strtol(at, &at, 10) * SECOND_MS);
+			int64_t for_ms = strtol(at, &at, 10) * SECOND_MS;
+			if (*at == 'x')
+				fail_starts(for_ms);
+			else
+				test_advance(w.c.loop, for_ms);
 			continue;
 		}
 		if (strchr("DFd", *at))
@@ -126,6 +170,16 @@ static void play(const char *script)
 			set_standby(*at == 'S');
 		else if (*at == 'R')
 			restart_run();
+		else if (*at == 'X')
+			exit_run();
+		else if (*at == 'B')
+			setenv("QUORATE_BOOT_ID", "second", 1);
+		else if (strchr("Aa", *at))
+			w.has_active_peer = *at == 'A';
+		else if (strchr("Nn", *at))
+			w.receiver_fails = *at == 'N';
+		else if (*at == 'W')
+			w.c.conf.without_database = WITHOUT_DATABASE_WAIT;
 		at++;
 	}
 	test_advance(w.c.loop, 2 * WAKE_MS);
@@ -209,6 +263,50 @@ static void a_restart_neither_wakes_nor_leaves_an_incident_open(void **state UNU
 	check_rows(WAKE_MS, rows, ARRAY_LEN(rows));
 }
 
+static void a_start_without_the_database_sends_the_page_once(void **state UNUSED)
+{
+	static const struct row rows[] = {
+		{PAGER, "D 6 X 90x", "12:resolve 12:trigger"},
+		{SMS, "D 6 X 90x", "12:sms"},
+		{PUSH, "D 6 X 90x", "0:quiet 12:loud"},
+		{CHAT, "D 6 X 90x", "0:chat"},
+		{PROGRAM, "D 6 X 90x", "0:degraded"},
+		/* The process has exited before it noticed. */
+		{PAGER, "X 90x", "14:resolve 14:trigger"},
+		{SMS, "D 20 X 90x", "12:sms"},
+		{SMS, "D 6 X N 50x n 90x", "12:sms 42:sms 72:sms"},
+		{SMS, "D 6 X 10x B 90x", "12:sms"},
+		{PAGER, "W D 6 X 90x", ""},
+	};
+	check_rows(WAKE_MS, rows, ARRAY_LEN(rows));
+	check_rows(UNSET, &(struct row){PAGER, "X 90x", ""}, 1);
+}
+
+static void a_start_with_the_database_drops_the_page_or_resolves_it(void **state UNUSED)
+{
+	static const struct row rows[] = {
+		{PAGER, "D 6 X 4x R", ""},
+		{PAGER, "D 6 X 4x R 20 X 10x", ""},
+		{PAGER, "D 6 X 10x R", "12:resolve 12:trigger 28:resolve"},
+		{PAGER, "D 6 X 10x R 2 R", "12:resolve 12:trigger 30:resolve"},
+		{SMS, "D 6 X 10x R 80 X 20x", "12:sms 28:sms 110:sms"},
+	};
+	check_rows(WAKE_MS, rows, ARRAY_LEN(rows));
+}
+
+static void the_wait_begins_again(void **state UNUSED)
+{
+	static const struct row rows[] = {
+		{PAGER, "D 10 X 20 B 12x R", ""},
+		{PAGER, "D 10 X 20 B 20x", "44:resolve 44:trigger"},
+		{PAGER, "D 6 X A 90x", ""},
+		{PAGER, "D 6 X A 30x a 20x", "48:resolve 48:trigger"},
+	};
+	check_rows(WAKE_MS, rows, ARRAY_LEN(rows));
+	/* The coordinator was stopped on purpose, and is started shortly before the database. */
+	check_rows(2 * MINUTE_MS, &(struct row){PAGER, "D 10 X 500 30x", ""}, 1);
+}
+
 static void other_problems_wake_at_once(void **state UNUSED)
 {
 	static const struct row rows[] = {
@@ -250,6 +348,9 @@ int main(void)
 		cmocka_unit_test(a_crash_loop_adds_up),
 		cmocka_unit_test(a_lost_standby_wakes_after_15_minutes),
 		cmocka_unit_test(a_restart_neither_wakes_nor_leaves_an_incident_open),
+		cmocka_unit_test(a_start_without_the_database_sends_the_page_once),
+		cmocka_unit_test(a_start_with_the_database_drops_the_page_or_resolves_it),
+		cmocka_unit_test(the_wait_begins_again),
 		cmocka_unit_test(other_problems_wake_at_once),
 		cmocka_unit_test(without_wake_after_both_wake_at_once),
 		cmocka_unit_test(programs_get_the_same_events_in_any_case),

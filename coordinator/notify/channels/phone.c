@@ -11,6 +11,9 @@
  *
  * After a restart the outbox repeats its attempt, while the call may go on. That call is resumed,
  * and its outcome is that of the repeated attempt.
+ *
+ * A coordinator that cannot start gets no callbacks. Its delivery calls each number once, and gives
+ * Twilio the text with the request.
  */
 #include "coordinator/notify/channels/phone.h"
 
@@ -103,6 +106,7 @@ struct delivery {
 	bool resumed;
 	bool waited;             /* another call had the line at its start */
 	bool test;               /* the first number is called once, and only hears the message */
+	bool one_way;            /* see struct outgoing */
 	bool placed;             /* Twilio has accepted a call */
 	bool called_back;        /* a request of Twilio about this call has arrived */
 	struct twilio_call call; /* as Twilio's API has last described it */
@@ -305,6 +309,30 @@ static void request_call(struct delivery *d)
 	free(url);
 }
 
+static void on_announced(void *arg, const struct delivery_result *result)
+{
+	struct delivery *d = arg;
+	d->pending_request = NULL;
+	d->placed |= result->outcome == DELIVERY_DONE;
+	if (d->calls < d->phone->n)
+		timer_set(&d->timer, REFUSED_WAIT_MS);
+	else if (d->placed)
+		finish(d, DELIVERY_DONE, NULL);
+	else
+		finish(d, result->outcome, result->error);
+}
+
+static void request_announcement(struct delivery *d)
+{
+	const struct phone *phone = d->phone;
+	char *twiml = twilio_say(&(struct twilio_speech){
+		.language = phone_languages[phone->style.language], .text = d->text});
+	struct post_pair form[] = {
+		{"To", phone->number[d->calls++]}, {"From", phone->from}, {"Twiml", twiml}};
+	request(d, post_form(form, ARRAY_LEN(form)), on_announced);
+	free(twiml);
+}
+
 static void end_call(struct delivery *d)
 {
 	struct phone *phone = d->phone;
@@ -345,6 +373,10 @@ static void adopt_resumed_outcome(struct delivery *d)
 static void advance_call(void *arg)
 {
 	struct delivery *d = arg;
+	if (d->one_way) {
+		request_announcement(d);
+		return;
+	}
 	if (!d->placed)
 		adopt_resumed_outcome(d);
 	if (d->placed) {
@@ -388,6 +420,7 @@ static struct delivery *phone_start(
 	d->text = phone_text(notification, phone->style.audience == NOTIFICATION_FOR_OPERATORS);
 	d->earlier = d->calls = (size_t)m->calls;
 	d->test = cause == PHONE_TEST;
+	d->one_way = m->one_way;
 	d->timeout_ms = m->timeout_ms;
 	if (!d->waited)
 		timer_set(&d->timer, 0);

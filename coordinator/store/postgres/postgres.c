@@ -246,6 +246,17 @@ bool postgres_is_blank(const struct store_place *place)
 	return responded && is_blank;
 }
 
+int postgres_connect_once(const struct store_place *place, char why[WHY_SIZE])
+{
+	struct postgres_store *s = postgres_new(place, why);
+
+	if (!s)
+		return -1;
+	int rc = pg_open(&s->opener, why);
+	postgres_free(s);
+	return rc;
+}
+
 int postgres_read_level(const struct store_place *place, struct store_level *out,
 	int *lowest_version, char why[WHY_SIZE])
 {

@@ -11,6 +11,8 @@
 /* Whether the database at PLACE certainly has no tables of quorate. False if it does not respond:
  * opening the store reports that. */
 bool postgres_is_blank(const struct store_place *place);
+/* -1 and WHY: the database at PLACE accepts no connection. */
+MUST_CHECK int postgres_connect_once(const struct store_place *place, char why[WHY_SIZE]);
 /* What the database at PLACE demands of a program. -1 and WHY: it cannot be read, or is too new for
  * this one. */
 MUST_CHECK int postgres_read_level(const struct store_place *place, struct store_level *out,

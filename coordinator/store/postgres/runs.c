@@ -8,11 +8,13 @@
 #include "proto/base/mem.h"
 #include "proto/base/version.h"
 
+#include <fcntl.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define BEAT_TIMEOUT_MS 2000
 /* A coordinator that uses the database alone holds the lock of share_database() exclusively, see
@@ -281,13 +283,32 @@ int runs_get_profiles(struct runs *r, runs_profile_fn fn, void *arg, int64_t *wa
 	return end == PG_DONE && g.wall_ms != 0 ? 0 : -1;
 }
 
-void runs_secret(const struct runs *r, char secret[RUNS_SECRET_SIZE])
+static void derive_secret(const struct seal_key *key, char secret[RUNS_SECRET_SIZE])
 {
 	static const unsigned char purpose[] = "coordinators know each other";
 	unsigned char code[EVP_MAX_MD_SIZE];
-	const struct seal_key *key = &r->store->key;
 
 	ensure(HMAC(EVP_sha256(), key->byte, sizeof(key->byte), purpose, sizeof(purpose) - 1, code,
 		NULL));
 	hex_encode(secret, code, 32);
+}
+
+void runs_secret(const struct runs *r, char secret[RUNS_SECRET_SIZE])
+{
+	derive_secret(&r->store->key, secret);
+}
+
+int runs_secret_of_file(const char *key_file, char secret[RUNS_SECRET_SIZE])
+{
+	int fd = open(key_file, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	struct seal_key key;
+
+	if (fd == -1)
+		return -1;
+	int rc = seal_key_load(fd, &key);
+	close(fd);
+	if (rc == 0)
+		derive_secret(&key, secret);
+	seal_key_clear(&key);
+	return rc;
 }

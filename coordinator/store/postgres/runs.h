@@ -76,5 +76,7 @@ MUST_CHECK int runs_get_profiles(
  * key. */
 #define RUNS_SECRET_SIZE 65
 void runs_secret(const struct runs *runs, char secret[RUNS_SECRET_SIZE]);
+/* The same without the database. -1: KEY_FILE has no key. */
+MUST_CHECK int runs_secret_of_file(const char *key_file, char secret[RUNS_SECRET_SIZE]);
 
 #endif
