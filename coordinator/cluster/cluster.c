@@ -262,6 +262,8 @@ static void beat(struct cluster *m)
 		runs_beat(m->runs, lease_may_increment(&m->lease), obstacle(m, words), &m->answer,
 			news.error) == -1) {
 		lease_forget_observations(&m->lease);
+		/* The active coordinator goes on without the database, and needs its requests. */
+		memcpy(news.address, m->news.address, sizeof(news.address));
 		set_news(m, &news);
 		return;
 	}

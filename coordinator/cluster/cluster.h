@@ -78,8 +78,8 @@ int cluster_door_keys(const struct cluster *m);
 int64_t cluster_keys_stored_at_ms(const struct cluster *m);
 /* The shared secret with which the coordinators authenticate each other. */
 const char *cluster_secret(const struct cluster *m);
-/* The address of the active coordinator, borrowed until the next callback; "": it is unknown, or is
- * this one. */
+/* The address of the active coordinator as the database last gave it, borrowed until the next
+ * callback; "": there is none, or it is this one. */
 const char *cluster_active_address(const struct cluster *m);
 
 #endif
