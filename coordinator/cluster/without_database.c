@@ -71,7 +71,7 @@ static void check_database_cb(void *arg)
 {
 	struct without_database *w = arg;
 	struct coordinator *c = w->c;
-	struct fleet_counts fleet;
+	struct fleet_counts fleet = {0};
 	int64_t now_ms = clock_now_ms();
 	struct db_outage_steps steps =
 		db_outage_step(&w->away, &w->rules, database_ok_at_ms(w, now_ms), now_ms);
@@ -81,10 +81,13 @@ static void check_database_cb(void *arg)
 		fleet_look_around(c->fleet);
 	set_notifies_from_memory(
 		w, steps.tell && c->conf.without_database == WITHOUT_DATABASE_REPORT);
+	if (c->tells_from_memory)
+		fleet_counts(c->fleet, &fleet);
+	/* Without a connected probe, another coordinator is probably active. */
+	notify_repeat_from_memory(c->notify, fleet.sessions > 0);
 	if (!c->tells_from_memory)
 		return;
-	fleet_counts(c->fleet, &fleet);
-	if (fleet.sessions > 0) /* otherwise another coordinator is active */
+	if (fleet.sessions > 0)
 		notify_tell_from_memory(c->notify, "");
 	w->news = notify_alerts_with_news(c->notify);
 	alerts_each_outage(c->alerts, notify_outage_cb, w);

@@ -20,13 +20,22 @@
 #include <string.h>
 #include <utlist.h>
 
+/* The database may have failed since the timer was set. */
+static void gathered_cb(void *bundle)
+{
+	struct bundle *b = bundle;
+
+	if (!b->digest || !digests_hold(b))
+		bundle_commit(b);
+}
+
 struct bundle *bundle_new(struct channel *c)
 {
 	struct bundle *b = mem_alloc(sizeof(*b));
 
 	b->notify = c->notify;
 	b->channel = c;
-	timer_init(&b->timer, c->notify->loop, bundle_commit, b);
+	timer_init(&b->timer, c->notify->loop, gathered_cb, b);
 	DL_APPEND(c->bundles, b);
 	return b;
 }
@@ -285,9 +294,8 @@ static void fit_into_call(struct bundle *b)
 }
 
 /* The list is committed in the order in which a restart would read it. */
-void bundle_commit(void *arg)
+void bundle_commit(struct bundle *b)
 {
-	struct bundle *b = arg;
 	struct store *store = b->channel->notify->store;
 	struct store_batch *batch;
 

@@ -34,6 +34,7 @@ struct content *content_new(char *text, const struct alert_event *message)
 	content->effect = effect_of(message);
 	content->settled = message->alert.state != ALERT_OPEN;
 	content->type = message->type;
+	content->monitor = message->alert.monitor.id;
 	content->problem = content_problem(message);
 	content->critical = mem_strdup(value_text(message->data, "critical_alert.case", NULL));
 	content->direct = message->type == EVENT_DIRECT_MAIL;

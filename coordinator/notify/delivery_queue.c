@@ -48,6 +48,7 @@ void delivery_queue_free(struct delivery_queue *queue)
 {
 	ensure(!queue->first && queue->state == QUEUE_IDLE);
 	timer_clear(&queue->timer);
+	order_forget(queue);
 	HASH_DEL(queue->channel->queues, queue);
 	json_decref(queue->message);
 	free(queue->aside);
@@ -83,6 +84,7 @@ void delivery_queue_move(struct delivery_queue *queue, enum queue_state state)
 		enlist(&c->ready, queue);
 	if (state == QUEUE_AGAIN)
 		enlist(&c->again, queue);
+	order_update(queue);
 	if (state == QUEUE_READY || state == QUEUE_AGAIN)
 		timer_set(&c->timer, 0);
 }
@@ -90,6 +92,7 @@ void delivery_queue_move(struct delivery_queue *queue, enum queue_state state)
 void delivery_queue_schedule(struct delivery_queue *queue)
 {
 	const struct queued_message *head = queue->first;
+	order_update(queue);
 	if (queue->state != QUEUE_IDLE || !head || head->posting ||
 		(queue->bundle && !bundle_leads(queue)))
 		return;

@@ -3,7 +3,8 @@
  * Channels that people read get the first message at once. What comes within the window after it
  * waits, and is sent as one digest. A message that wakes waits only for a window that another such
  * message began. While a message is on its way, or the receiver fails, the digest goes on
- * gathering.
+ * gathering. So it does while the database does not respond; the messages that may be sent from
+ * memory then leave it, and form digests of their own.
  *
  * A digest is a bundle (bundles.c), which takes all messages of an alert, and not only the first
  * one. This file only decides when the channel is ready; due.c decides what it sends then.
@@ -25,6 +26,8 @@
 #define WAVE_MS       62000  /* the default interval of a monitor, and some slack */
 #define HOLD_MS       1000   /* for the commits of the messages of one wake-up */
 #define RESUME_MS     5000   /* after a start, what waited before comes as one message */
+/* Without the database, the outages of one host are confirmed one by one within this time. */
+#define CONFIRMATIONS_MS 2000
 /* After this share of a daily quota, quiet messages use at most 48 more a day, and the rest is left
  * for those that wake. */
 #define QUOTA_LOW_PERCENT   60
@@ -59,14 +62,6 @@ static bool can_wake(const struct channel *c)
 	return c->type && c->type->reach >= REACH_BOTH;
 }
 
-/* Whether M or a later message of its queue is committed, and was planned to wake. */
-static bool wakes_from(const struct queued_message *m)
-{
-	while (m && m->content->effect != EFFECT_WAKES)
-		m = m->next;
-	return m && !m->posting && can_wake(m->queue->channel);
-}
-
 static struct bundle *digest_gathering(const struct channel *c)
 {
 	struct bundle *b = c->bundles;
@@ -87,15 +82,29 @@ static bool can_merge_failed(const struct channel *c)
 	return c->type && c->type->for_people && !c->type->deduplicates && !c->type->answer;
 }
 
-/* Whether another message must end before a new one is sent. Failed ones do not count unless
- * they pile up: if the receiver rejects only these, they must not block the others. */
-static bool is_busy(const struct channel *c)
+static bool is_sending(const struct channel *c)
 {
 	const struct bundle *b = c->bundles;
 	while (b && !b->committing)
 		b = b->next;
-	return b || (c->ready && !c->ready->direct) || c->throttle.in_flight > c->direct_sending ||
+	return b || c->throttle.in_flight > c->direct_sending;
+}
+
+/* Whether another message must end before a new one is sent. Failed ones do not count unless
+ * they pile up: if the receiver rejects only these, they must not block the others. */
+static bool is_busy(const struct channel *c)
+{
+	return is_sending(c) || (c->ready && !c->ready->direct) ||
 	       (has_several_failed(c) && !can_merge_failed(c));
+}
+
+/* The same without the database. Messages that wait for it do not count. */
+static bool is_busy_from_memory(const struct channel *c)
+{
+	const struct delivery_queue *failed = from_memory_find(c->again);
+
+	return is_sending(c) || from_memory_find(c->ready) ||
+	       (failed && from_memory_find(failed->next) && !can_merge_failed(c));
 }
 
 /* When probes fail, the votes of their monitors expire over one interval, and they return in the
@@ -116,7 +125,7 @@ void digests_note(const struct queued_message *m)
 
 	if (!b)
 		return;
-	b->wakes |= wakes_from(m);
+	b->wakes |= order_wakes_from(m);
 	if (b->wave_until_ms != 0)
 		follow_wave(b, m->content);
 	digests_schedule(b->channel);
@@ -131,14 +140,15 @@ bool digest_gather(struct delivery_queue *queue)
 	if (queue->first->attempts > 0 && !was_called)
 		return false;
 	if (!b && !was_called && !queue->first->content->in_wave && !is_busy(c) &&
-		!has_several_failed(c) && clock_now_ms() >= c->window_until_ms)
+		!has_several_failed(c) && clock_now_ms() >= c->window_until_ms &&
+		notify_may_send(c->notify))
 		return false;
 	if (!b) {
 		b = bundle_new(c);
 		b->digest = true;
 	}
 	bundle_add(b, queue);
-	b->wakes |= wakes_from(queue->first);
+	b->wakes |= order_wakes_from(queue->first);
 	follow_wave(b, queue->first->content);
 	digests_schedule(c);
 	return true;
@@ -171,7 +181,7 @@ bool notify_hurry(struct notify *n, const char *channel, const char *alert)
 	if (c)
 		HASH_FIND_STR(c->queues, alert, queue);
 	if (!queue || !queue->bundle || queue->bundle != digest_gathering(c) ||
-		queue->first->calls > 0 || !wakes_from(queue->first))
+		queue->first->calls > 0 || !order_wakes_from(queue->first))
 		return false;
 	c->wake_window_until_ms = queue->bundle->wave_until_ms = clock_now_ms();
 	digests_schedule(c);
@@ -258,10 +268,22 @@ int digests_load(struct notify *n)
 	return rc;
 }
 
+bool digests_hold(struct bundle *b)
+{
+	struct channel *c = b->channel;
+	if (notify_may_send(c->notify))
+		return false;
+	timer_stop(&b->timer);
+	if (!timer_is_set(&c->timer) ||
+		c->timer.due_at_us - clock_now_us() > SEND_BLOCKED_RETRY_MS * INT64_C(1000))
+		timer_set(&c->timer, SEND_BLOCKED_RETRY_MS);
+	return true;
+}
+
 void digests_schedule(struct channel *c)
 {
 	struct bundle *b = digest_gathering(c);
-	if (!b)
+	if (!b || digests_hold(b))
 		return;
 	int64_t until_ms = b->wakes ? c->wake_window_until_ms : c->window_until_ms;
 	int64_t left_ms =
@@ -270,6 +292,49 @@ void digests_schedule(struct channel *c)
 		timer_stop(&b->timer);
 	else
 		timer_set(&b->timer, left_ms > 0 ? left_ms : 0);
+}
+
+/* Moves the queues of B that may be sent from memory to a new digest. B may be freed. */
+static struct bundle *split_from_memory(struct bundle *b)
+{
+	struct bundle *part = bundle_new(b->channel);
+	size_t n = b->n;
+
+	part->digest = true;
+	b->n = 0;
+	b->wakes = false;
+	b->from_memory_since_ms = 0;
+	for (size_t i = 0; i < n; i++) {
+		struct delivery_queue *queue = b->queue[i];
+		struct bundle *to = queue->first->from_memory ? part : b;
+
+		bundle_add(to, queue);
+		to->wakes |= order_wakes_from(queue->first);
+	}
+	if (b->n == 0)
+		bundle_free(b);
+	return part;
+}
+
+void digests_commit_from_memory(struct channel *c)
+{
+	struct bundle *b = digest_gathering(c);
+	int64_t now_ms = clock_now_ms();
+	bool has_any = false, wakes = false;
+
+	for (size_t i = 0; b && i < b->n && !wakes; i++) {
+		const struct queued_message *head = b->queue[i]->first;
+
+		has_any |= head->from_memory;
+		wakes = head->from_memory && order_wakes_from(head);
+	}
+	if (!has_any)
+		return;
+	if (b->from_memory_since_ms == 0)
+		b->from_memory_since_ms = now_ms;
+	if (now_ms - b->from_memory_since_ms >= CONFIRMATIONS_MS && !is_busy_from_memory(c) &&
+		now_ms >= (wakes ? c->wake_window_until_ms : c->window_until_ms))
+		bundle_commit(split_from_memory(b));
 }
 
 void digests_resume(struct channel *c)

@@ -46,6 +46,25 @@ json_t *notify_alerts_with_news(const struct notify *n)
 	return ids;
 }
 
+/* Otherwise people would get the end of a monitor's earlier outage after the page for its present
+ * one. */
+static void take_earlier_outages_along(const struct queued_message *news)
+{
+	const struct monitor_queues *siblings = news->queue->siblings;
+
+	for (const struct delivery_queue *other = siblings ? siblings->first : NULL; other;
+		other = other->next_sibling) {
+		const struct queued_message *end = other->first;
+
+		while (end && end->content->type != EVENT_CLOSED)
+			end = end->next;
+		if (!end || end->number > news->number || !end->content->facts.is_outage)
+			continue;
+		for (struct queued_message *m = other->first; m != end->next; m = m->next)
+			m->from_memory = true;
+	}
+}
+
 void notify_tell_from_memory(struct notify *n, const char *alert)
 {
 	struct delivery_queue *queue;
@@ -57,7 +76,32 @@ void notify_tell_from_memory(struct notify *n, const char *alert)
 		for (struct queued_message *m = last ? queue->first : NULL; last && m != last->next;
 			m = m->next)
 			m->from_memory = true;
+		if (last)
+			take_earlier_outages_along(last);
 	}
+}
+
+void notify_repeat_from_memory(struct notify *n, bool is_permitted)
+{
+	n->repeats_from_memory = is_permitted;
+}
+
+/* A digest has one such message at least. */
+bool from_memory_permits(const struct delivery_queue *queue)
+{
+	const struct bundle *b = queue->bundle;
+
+	for (size_t i = 0; b && i < b->n; i++)
+		if (b->queue[i]->first->from_memory)
+			return true;
+	return queue->first->from_memory;
+}
+
+struct delivery_queue *from_memory_find(struct delivery_queue *list)
+{
+	while (list && !from_memory_permits(list))
+		list = list->next;
+	return list;
 }
 
 void notify_each_waiting(const struct notify *n, const char *alert,

@@ -263,6 +263,8 @@ enum callback_verdict notify_answer(
  * sent.
  */
 void notify_tell_from_memory(struct notify *notify, const char *alert);
+/* Whether receivers that would forget their open alerts get them again while the database does not respond. */
+void notify_repeat_from_memory(struct notify *notify, bool is_permitted);
 /* A new object whose keys are the alerts with such a message that still waits for that call. */
 json_t *notify_alerts_with_news(const struct notify *notify);
 /* Calls FN with each channel for which messages about ALERT wait. OPENING: the first of them is its opening. */

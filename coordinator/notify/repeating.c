@@ -12,10 +12,14 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
+#include "quorate/minmax.h"
 
 #include <stdlib.h>
 
 #define SLICE_MAX 50 /* alerts in a message, so that making it does not hold up the loop */
+/* A round that had to wait for the database is tried again after this time. */
+#define BLOCKED_ROUND_MS (5 * SECOND_MS)
 
 /* A channel whose receiver needs open alerts resent. */
 struct repeating {
@@ -44,13 +48,55 @@ static void end_round(struct repeating *r)
 	timer_set(&r->timer, r->every_ms);
 }
 
-/* ITEM is a case or a document. A new reference; NULL: the alert has ended. */
-static json_t *document_of(const struct notify *n, json_t *item)
+/* The first message about ALERT that waits for the database, or NULL. */
+static const struct queued_message *first_held(const struct channel *c, const struct alert *alert)
 {
+	char id[ID_TEXT_SIZE];
+	const struct delivery_queue *queue = NULL;
+	id_format(&alert->id, id);
+	if (!notify_may_send(c->notify))
+		HASH_FIND_STR(c->queues, id, queue);
+	return queue ? queue->first : NULL;
+}
+
+static int64_t wall_ms_of(const json_t *object, const char *name)
+{
+	int64_t wall_ms;
+	return time_parse(value_text(object, name, ""), &wall_ms) == 0 ? wall_ms : 0;
+}
+
+/* The alert as the receiver has it before HELD; a new reference. With another kind or
+ * severity, it would be a new alert there. */
+static json_t *document_before(const struct queued_message *held)
+{
+	json_t *message = message_parse(held->content->text, false),
+	       *document = json_incref(json_object_get(message, "data")),
+	       *superseded = json_object_get(document, "superseded");
+	size_t last = json_array_size(superseded) - 1;
+	json_t *before = json_array_get(superseded, last);
+	/* A change and its event read the clock separately. */
+	if (held->content->type == EVENT_CHANGED && before &&
+		wall_ms_of(before, "until") >= wall_ms_of(message, "timestamp") - SECOND_MS) {
+		json_object_del(before, "until");
+		json_object_update_recursive(document, before);
+		json_array_remove(superseded, last);
+	}
+	json_decref(message);
+	return document;
+}
+
+/* ITEM is a case or a document. A new reference; NULL: the alert has ended, or its opening waits
+ * for the database. */
+static json_t *document_of(const struct channel *c, json_t *item)
+{
+	const struct notify *n = c->notify;
 	if (!json_is_string(item))
 		return json_incref(item);
 	const struct alert *alert = n->whole_alert(n->open_alerts_arg, json_string_value(item));
-	json_t *document = alert ? alert_encode(alert) : NULL;
+	const struct queued_message *held = alert ? first_held(c, alert) : NULL;
+	if (!alert || (held && held->content->type == EVENT_OPENED))
+		return NULL;
+	json_t *document = held ? document_before(held) : alert_encode(alert);
 	json_object_del(document, "seen_by_customer"); /* as in events */
 	return document;
 }
@@ -59,10 +105,9 @@ static json_t *document_of(const struct notify *n, json_t *item)
  * none. */
 static void complete_slice(struct repeating *r)
 {
-	const struct notify *n = r->channel->notify;
 	json_t *item;
 	for (r->n = 0; r->n < SLICE_MAX && (item = json_array_get(r->alerts, r->sent + r->n));) {
-		json_t *alert = document_of(n, item);
+		json_t *alert = document_of(r->channel, item);
 		if (alert) {
 			json_array_set_new(r->alerts, r->sent + r->n++, alert);
 			continue;
@@ -132,8 +177,13 @@ static void on_slice_done(void *arg, const struct delivery_result *result)
 static void send_slice(struct repeating *r)
 {
 	struct channel *c = r->channel;
+	if (!notify_may_send(c->notify) && !c->notify->repeats_from_memory) {
+		end_round(r);
+		timer_set(&r->timer, min_i64(r->every_ms, BLOCKED_ROUND_MS));
+		return;
+	}
 	complete_slice(r);
-	if (!c->state || !notify_may_send(c->notify) || r->n == 0) {
+	if (!c->state || r->n == 0) {
 		end_round(r);
 		return;
 	}

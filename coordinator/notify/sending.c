@@ -10,9 +10,6 @@
 #include <stdlib.h>
 #include <utlist.h>
 
-/* The retry delay while this coordinator must not send, because another one might. */
-#define SEND_BLOCKED_RETRY_MS 500
-
 /*
  * A message is marked as claimed in the store before it is sent. So after a crash only the
  * messages that were in flight are sent again. If the store is broken, the message is sent
@@ -127,24 +124,6 @@ static void on_claimed(void *arg, enum store_error error)
 	start_delivery(queue, false);
 }
 
-/* Whether QUEUE has something to send that need not wait for the database. A digest has one of
- * these messages at least. */
-static bool may_send_from_memory(const struct delivery_queue *queue)
-{
-	const struct bundle *b = queue->bundle;
-	for (size_t i = 0; b && i < b->n; i++)
-		if (b->queue[i]->first->from_memory)
-			return true;
-	return queue->first->from_memory;
-}
-
-static struct delivery_queue *find_from_memory(struct delivery_queue *list)
-{
-	while (list && !may_send_from_memory(list))
-		list = list->next;
-	return list;
-}
-
 /* Adds to B the claim of what is due now. Returns the queue that sends it; NULL: nothing is due. */
 static struct delivery_queue *claim_due(
 	struct store_batch *b, struct delivery_queue *queue, int64_t now_ms)
@@ -178,15 +157,25 @@ static void deliver_from_memory(struct delivery_queue *queue, int64_t now_ms)
 	start_delivery(queue, true);
 }
 
+/* When C may begin its next attempt, as for throttle_next_at(). A second call would find the line
+ * busy, and would be composed too early. */
+static int64_t next_attempt_at_ms(const struct channel *c, bool again, int64_t now_ms)
+{
+	return c->type->answer && c->throttle.in_flight > 0
+		       ? THROTTLE_AFTER_RESPONSE
+		       : throttle_next_at(&c->throttle, again, now_ms);
+}
+
 /* The database does not respond, and another coordinator may be sending the other messages. */
 static void send_from_memory(struct channel *c, int64_t now_ms)
 {
 	struct delivery_queue *queue;
-	while (c->state && throttle_next_at(&c->throttle, false, now_ms) <= now_ms &&
-		(queue = find_from_memory(c->ready)))
+	digests_commit_from_memory(c);
+	while (c->state && next_attempt_at_ms(c, false, now_ms) <= now_ms &&
+		(queue = order_next(c, true)))
 		deliver_from_memory(queue, now_ms);
-	while (c->state && throttle_next_at(&c->throttle, true, now_ms) <= now_ms &&
-		(queue = find_from_memory(c->again)))
+	while (c->state && next_attempt_at_ms(c, true, now_ms) <= now_ms &&
+		(queue = from_memory_find(c->again)))
 		deliver_from_memory(queue, now_ms);
 }
 
@@ -210,20 +199,20 @@ static struct delivery_queue *first_allowed(struct delivery_queue *list)
 /* Starts what the throttle of C allows, and sets the timer for the rest. */
 static void send_ready(struct channel *c)
 {
-	while (c->state && (c->ready || c->again)) {
+	while (c->state && (c->ready || c->again || c->bundles)) {
 		int64_t now_ms = clock_now_ms();
 		if (!notify_may_send(c->notify)) {
 			timer_set(&c->timer, SEND_BLOCKED_RETRY_MS);
 			send_from_memory(c, now_ms);
 			return;
 		}
-		struct delivery_queue *ready = first_allowed(c->ready),
+		if (!c->ready && !c->again)
+			return;
+		struct delivery_queue *ready = first_allowed(order_next(c, false)),
 				      *next = ready ? ready : first_allowed(c->again);
-		int64_t at_ms = next ? throttle_next_at(&c->throttle, !ready, now_ms)
-				     : now_ms + BUDGET_RECHECK_MS;
-		/* A second call would find the line busy, and would be composed too early. */
-		if (at_ms == THROTTLE_AFTER_RESPONSE ||
-			(c->type->answer && c->throttle.in_flight > 0))
+		int64_t at_ms =
+			next ? next_attempt_at_ms(c, !ready, now_ms) : now_ms + BUDGET_RECHECK_MS;
+		if (at_ms == THROTTLE_AFTER_RESPONSE)
 			return;
 		if (at_ms > now_ms) {
 			timer_set(&c->timer, at_ms - now_ms);

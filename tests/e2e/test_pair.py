@@ -3,6 +3,7 @@
 import lab as laboratory
 from lab import Lab, check, equal, wait_for
 from needs import needs
+from pair_from_memory import FromMemory
 from pair_judge import LONG_WAIT, STAGES, V1, Maintenance, Trial, drain, restart_database
 from released import NOW, Released, versions
 
@@ -22,6 +23,28 @@ def test_pair_database_hangs(lab: Lab) -> None:
     """The database stops responding to both coordinators, also late in a long wait."""
     trial = Trial(lab, own_ways=True, stages=(*STAGES, LONG_WAIT))
     trial.judge(lambda: trial.cut(*trial.ways), without_database=True)
+
+
+@needs(*IN_CI, "ntfy", "peers", seconds=110)
+def test_pair_from_memory_after_crash(lab: Lab) -> None:
+    """The database crashes. Every kind of channel is paged despite a held message and a failed attempt, and Alertmanager keeps its alerts.
+    Links, the keys of a call and the reports of a job work through the standby."""
+    pair = FromMemory(lab)
+    pair.judge(pair.pair.server.crash)
+
+
+@needs(*SLOW, "ntfy", "peers", seconds=130)
+def test_pair_from_memory_while_hung(lab: Lab) -> None:
+    """The same with a database that stops responding."""
+    pair = FromMemory(lab)
+    pair.judge(pair.cut)
+
+
+@needs(*SLOW, "ntfy", "peers", seconds=90)
+def test_pair_waits_for_database(lab: Lab) -> None:
+    """With `without_database: wait`, neither pages nor repeats are sent until the database is back."""
+    pair = FromMemory(lab, "wait")
+    pair.judge_waiting(pair.pair.server.crash)
 
 
 @needs(*SLOW, seconds=120)

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* Messages while the database that coordinators share does not answer. */
-#include "tests/unit/notify_kit.h"
+#include "tests/unit/channel_kit.h"
 #include "tests/unit/virtual_time.h"
+
+#include "proto/base/text.h"
 
 static bool database_answers; /* the database */
 
@@ -135,6 +137,79 @@ static void it_is_tried_again(void **state)
 	assert_int_equal(stored_pending(s), 0);
 }
 
+/* Alertmanager has alerts 1 and 2. The change of 2 to critical and the opening of 3 are held. */
+static struct alert open_alert[3];
+
+static json_t *all_cases(void *arg UNUSED, const char *channel UNUSED)
+{
+	return json_pack("[s, s, s]", "0", "1", "2");
+}
+
+static const struct alert *alert_of_case(void *arg UNUSED, const char *case_id)
+{
+	return &open_alert[atoi(case_id)];
+}
+
+static json_t *open_slow_alert(int n, const char *type, bool has_worsened)
+{
+	char id[ID_TEXT_SIZE], now[TIME_TEXT_SIZE], name[] = {(char)('0' + n), '\0'};
+
+	alert_id_text(id, n);
+	time_format(clock_wall_ms(), now);
+	json_t *data = json_pack("{s:s, s:s, s:s, s:s, s:{s:s}}", "id", id, "kind", "slow", "state",
+		"open", "severity", has_worsened ? "critical" : "warning", "monitor", "name", name);
+	if (has_worsened)
+		json_object_set_new(data, "superseded",
+			json_pack("[{s:s, s:s, s:s}]", "kind", "slow", "severity", "warning",
+				"until", now));
+	(void)alert_decode(data, &open_alert[n - 1]);
+	return json_pack("{s:s, s:s, s:o}", "type", type, "timestamp", now, "data", data);
+}
+
+static void only_what_the_receiver_has_is_repeated(void **state)
+{
+	struct stage *s = *state;
+	char *keys = mem_printf("\"alertmanager\":\"%s\"", s->url[0]), seen[64] = "";
+	json_t *bodies[] = {open_slow_alert(1, "alert.opened", false),
+		open_slow_alert(2, "alert.changed", true),
+		open_slow_alert(3, "alert.opened", false)};
+	struct problems p = {0};
+	struct channel_conf conf;
+
+	SCRIPT(s, OK200);
+	assert_int_equal(channel_decode(keys, &conf, &p), 0);
+	notify_configure(s->notify, &conf, 1);
+	notify_set_open_alerts(s->notify, all_cases, alert_of_case, NULL);
+	let_database(s, false);
+	for (int n = 2; n <= 3; n++) {
+		post(s, n, n, "slow", bodies[n - 1]);
+		release(s, n);
+	}
+	test_advance(s->f->loop, 90 * SECOND_MS);
+	assert_int_equal(s->receiver.n, 0);
+	notify_repeat_from_memory(s->notify, true);
+	test_advance(s->f->loop, 10 * SECOND_MS);
+	assert_int_equal(s->receiver.n, 1);
+	json_t *list = json_loads(s->receiver.request[0].body, 0, NULL), *one;
+	size_t i;
+	json_array_foreach (list, i, one)
+		snprintf(seen + strlen(seen), sizeof(seen) - strlen(seen), "%s:%s%s ",
+			value_text(one, "labels.monitor", ""),
+			value_text(one, "labels.severity", ""),
+			json_object_get(one, "endsAt") ? ":ended" : "");
+	assert_string_equal(seen, "1:warning 2:warning ");
+
+	json_decref(list);
+	notify_configure(s->notify, s->channel, 1);
+	let_database(s, true);
+	schema_clear(&channel_conf_schema, &conf);
+	for (i = 0; i < ARRAY_LEN(bodies); i++) {
+		json_decref(bodies[i]);
+		alert_clear(&open_alert[i]);
+	}
+	free(keys);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -143,6 +218,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			a_page_takes_earlier_messages_along, setup, teardown),
 		cmocka_unit_test_setup_teardown(it_is_tried_again, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			only_what_the_receiver_has_is_repeated, setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
