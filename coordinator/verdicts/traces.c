@@ -26,9 +26,12 @@
 #include <string.h>
 #include <utlist.h>
 
-/* The wait for all paths. A longer one delays the first path if another never arrives. */
+/* The wait for all paths. Then the alert gets those that are known, and others as they arrive. */
 #define WAIT_MS 15000
-/* The period of the budgets, and the age up to which a trace is shared. */
+/*
+ * The period of the budgets, and the age up to which a trace is shared or awaited. A probe runs its
+ * traces by TCP to one address in turn, and each takes about ten seconds.
+ */
 #define PERIOD_MS 60000
 /*
  * Alerts in a period that may cause new traces; those of total outages get half. This limits the
@@ -63,7 +66,8 @@ struct inquiry {
 	struct id monitor;
 	struct id awaited[SIDES]; /* of the orders; zero: none is outstanding */
 	json_t *path[SIDES];
-	struct timer timeout;
+	int64_t began_at_ms;
+	struct timer attach, expiry;
 	struct inquiry *prev, *next;
 };
 
@@ -73,10 +77,24 @@ struct inquiry {
 static void forget(struct inquiry *q)
 {
 	DL_DELETE(q->v->traces.inquiries, q);
-	timer_clear(&q->timeout);
+	timer_clear(&q->attach);
+	timer_clear(&q->expiry);
 	for (int i = 0; i < SIDES; i++)
 		json_decref(q->path[i]);
 	free(q);
+}
+
+static bool is_answered(const struct inquiry *q)
+{
+	for (int i = 0; i < SIDES; i++)
+		if (!id_is_zero(&q->awaited[i]))
+			return false;
+	return true;
+}
+
+static void expire_inquiry(void *arg)
+{
+	forget(arg);
 }
 
 static void attach_paths(void *arg)
@@ -89,23 +107,21 @@ static void attach_paths(void *arg)
 		alerts_add_paths(q->v->c->alerts, &q->monitor, paths);
 		json_decref(paths);
 	}
-	forget(q);
+	if (is_answered(q))
+		forget(q);
 }
 
 /* Gives Q the path of T, if that is known and Q waits for it. */
 static void pass_path(struct inquiry *q, const struct recent_trace *t)
 {
-	bool is_complete = true;
-
 	for (int i = 0; i < SIDES; i++) {
-		if (t->path && id_equal(&q->awaited[i], &t->order.id)) {
-			q->path[i] = json_incref(t->path);
-			q->awaited[i] = (struct id){0};
-		}
-		is_complete &= id_is_zero(&q->awaited[i]);
+		if (!t->path || !id_equal(&q->awaited[i], &t->order.id))
+			continue;
+		q->path[i] = json_incref(t->path);
+		q->awaited[i] = (struct id){0};
+		if (is_answered(q) || clock_now_ms() - q->began_at_ms >= WAIT_MS)
+			timer_set(&q->attach, 0);
 	}
-	if (is_complete)
-		timer_set(&q->timeout, 0); /* calls attach_paths() */
 }
 
 static json_t *path_json(const struct probe *probe, const struct trace *t, int64_t ordered_port)
@@ -165,11 +181,6 @@ static void forget_traces_before(struct verdicts *v, int64_t at_ms)
 	}
 }
 
-static bool is_pending(const struct recent_trace *t)
-{
-	return !t->path && clock_now_ms() - t->ordered_at_ms < WAIT_MS;
-}
-
 /* Whether PROBE would decline another trace by TCP. */
 static bool is_busy(const struct verdicts *v, const struct probe *probe)
 {
@@ -179,7 +190,7 @@ static bool is_busy(const struct verdicts *v, const struct probe *probe)
 	DL_FOREACH (v->traces.recent, t)
 		if (t->probe_key == probe->key && t->order.port != 0) {
 			recent++;
-			pending += is_pending(t);
+			pending += !t->path;
 		}
 	return recent >= TRACES_PER_MINUTE || pending >= TRACES_AT_ONCE;
 }
@@ -216,7 +227,7 @@ static struct recent_trace *find_shared(const struct watched_monitor *wd, struct
 		if (t->probe_key == to->probe->key && t->order.port == order.port &&
 			t->order.family == order.family && text_same(t->order.host, order.host) &&
 			text_same(t->order.source, order.source) &&
-			text_same(t->organization, m->organization) && (t->path || is_pending(t)) &&
+			text_same(t->organization, m->organization) &&
 			t->ordered_at_ms > last_worked_at(wd->w))
 			return t;
 	return NULL;
@@ -367,9 +378,11 @@ static bool start_inquiry(const struct watched_monitor *wd, struct destination t
 	if (q)
 		forget(q);
 	q = mem_alloc(sizeof(*q));
-	*q = (struct inquiry){.v = v, .monitor = wd->id};
-	timer_init(&q->timeout, v->c->loop, attach_paths, q);
-	timer_set(&q->timeout, WAIT_MS);
+	*q = (struct inquiry){.v = v, .monitor = wd->id, .began_at_ms = clock_now_ms()};
+	timer_init(&q->attach, v->c->loop, attach_paths, q);
+	timer_set(&q->attach, WAIT_MS);
+	timer_init(&q->expiry, v->c->loop, expire_inquiry, q);
+	timer_set(&q->expiry, PERIOD_MS);
 	DL_APPEND(v->traces.inquiries, q);
 	for (int i = 0; i < SIDES; i++) {
 		if (to[i].probe && !(t[i] = find_shared(wd, &to[i]))) {

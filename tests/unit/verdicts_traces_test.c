@@ -256,6 +256,46 @@ static void a_trace_by_icmp_is_not_taken_for_tcp(void **state UNUSED)
 	kit_close(&kit);
 }
 
+static void respond_to_next(void)
+{
+	verdicts_trace(kit.c.verdicts, orders[n_responses].probe, &orders[n_responses].response);
+	n_responses++;
+	test_advance(kit.c.loop, 1);
+}
+
+static void fail_for_seconds(struct watched_monitor *wd, int n)
+{
+	for (; n > 0; n -= 5) {
+		pass_seconds(5);
+		report(wd, 3, REASON_TCP_TIMEOUT, AT);
+	}
+}
+
+static void paths_are_awaited_for_a_minute_and_do_not_delay_each_other(void **state UNUSED)
+{
+	static const struct {
+		int first_s, second_s; /* after the order */
+		bool has_second;
+	} table[] = {{5, 15, true}, {5, 55, true}, {30, 55, true}, {5, 65, false}};
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		open_kit();
+		announce("bbb");
+		struct watched_monitor *wd = add_monitor(SITE);
+
+		assert_int_equal(fail_at(wd, 3, REASON_TCP_TIMEOUT, AT), 2);
+		fail_for_seconds(wd, table[i].first_s);
+		respond_to_next();
+		assert_int_equal(has_member(wd, "stop"), table[i].first_s > 15);
+		fail_for_seconds(wd, table[i].second_s - table[i].first_s);
+		assert_true(has_member(wd, "stop"));
+		respond_to_next();
+		assert_int_equal(has_member(wd, "also_failing.port"), table[i].has_second);
+		assert_null(kit.c.verdicts->traces.inquiries);
+		kit_close(&kit);
+	}
+}
+
 static bool was_ordered(const char *host)
 {
 	for (size_t i = 0; i < n_orders; i++)
@@ -323,6 +363,7 @@ int main(void)
 		cmocka_unit_test(two_regions_are_preferred),
 		cmocka_unit_test(only_an_organization_shares_a_trace),
 		cmocka_unit_test(a_trace_by_icmp_is_not_taken_for_tcp),
+		cmocka_unit_test(paths_are_awaited_for_a_minute_and_do_not_delay_each_other),
 		cmocka_unit_test(total_outages_get_half_of_the_budget),
 		cmocka_unit_test(a_busy_probe_gets_no_further_trace_by_tcp),
 	};
