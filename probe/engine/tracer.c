@@ -23,6 +23,15 @@
 #define WAIT_MS    1000 /* for responses to the last packet of a pass */
 #define PAYLOAD    32
 
+/*
+ * A silent host receives every SYN whose TTL reaches it, and firewalls ban the source of a burst.
+ * So one trace at a time sends SYNs to an address, and fewer than four in a second.
+ */
+#define SYN_SPACING_MS 270
+/* The hops that each pass tries beyond the last router that has responded. With the SYN that has
+ * the largest TTL, these are 16 in both passes. */
+static const int syns_beyond_router[PASSES] = {12, 2};
+
 struct hop_response {
 	struct path *path;
 	struct syn syn;
@@ -38,6 +47,12 @@ struct usage {
 	int next_began;
 };
 
+enum path_stage {
+	PATH_NEW,
+	PATH_QUEUED, /* behind another trace by TCP to the same address */
+	PATH_SENDING
+};
+
 struct path {
 	struct tracer *tracer;
 	struct trace trace;
@@ -50,6 +65,7 @@ struct path {
 	int end;  /* number of meaningful hops */
 	int next; /* the hop that the next packet is for */
 	int pass;
+	enum path_stage stage;
 	int64_t began_at_us;
 	int64_t sent_at_ms; /* of the last packet */
 	struct timer turn;
@@ -74,6 +90,19 @@ static bool has_responded(const struct path *p, int index)
 {
 	return p->hop[index].by[0] != '\0';
 }
+
+/* The oldest trace by TCP to the address of P that is in STAGE, or NULL. */
+static struct path *find_to_same_address(const struct path *p, enum path_stage stage)
+{
+	struct path *other;
+	DL_FOREACH2 (p->tracer->paths, other, next_path)
+		if (uses_tcp(other) && other->stage == stage &&
+			net_same_host(&other->to.any, &p->to.any))
+			return other;
+	return NULL;
+}
+
+static void begin_pass(struct path *p);
 
 /* ---- the end */
 
@@ -122,8 +151,13 @@ static void finish(struct path *p)
 	if (p->trace.ping == TRACE_PING_SILENT &&
 		pinger_overflowed(engine_pinger(t->engine), p->to.any.sa_family, p->began_at_us))
 		p->trace.ping = TRACE_PING_UNKNOWN;
+	struct path *queued = uses_tcp(p) && p->stage == PATH_SENDING
+				      ? find_to_same_address(p, PATH_QUEUED)
+				      : NULL;
 	t->done(t->arg, &p->trace);
 	path_free(p);
+	if (queued != NULL)
+		begin_pass(queued);
 }
 
 static void finish_cb(void *arg)
@@ -131,12 +165,13 @@ static void finish_cb(void *arg)
 	finish(arg);
 }
 
-/* Ends the path without more packets. The result is delivered from the loop. */
+/* Ends the path without more packets. The result is delivered from the loop. The next trace to the
+ * address must keep its distance from the last SYN. */
 static void fail(struct path *p, const char *why)
 {
 	mem_set(&p->trace.error, why);
 	p->turn.run = finish_cb;
-	timer_set(&p->turn, 0);
+	timer_set(&p->turn, uses_tcp(p) && p->stage == PATH_SENDING ? SYN_SPACING_MS : 0);
 }
 
 /* ---- responses */
@@ -254,16 +289,18 @@ static void send_next(struct path *p)
 {
 	int index = p->next++;
 	p->hop[index].sent_at_us = clock_now_us();
-	timer_set(&p->turn, SPACING_MS);
 	enum reason reason = uses_tcp(p)
 				     ? send_syn(p, &p->hop[index], index + 1)
 				     : send_ping(p, p->pass * TRACE_HOPS_MAX + index, index + 1);
 	if (reason != REASON_OK)
 		fail(p, reason_text_en(reason));
+	else
+		timer_set(&p->turn, uses_tcp(p) ? SYN_SPACING_MS : SPACING_MS);
 }
 
 static void begin_pass(struct path *p)
 {
+	p->stage = PATH_SENDING;
 	p->next = 0;
 	timer_set(&p->turn, 0);
 	if (!uses_tcp(p) || p->trace.ping == TRACE_PING_RESPONDS)
@@ -281,13 +318,33 @@ static int next_silent(const struct path *p, int index)
 	return index;
 }
 
+/* The distance of the last router that has reported an expired TTL. */
+static int count_routers(const struct path *p)
+{
+	int n = p->trace.outcome != TRACE_SILENT ? p->end - 1 : p->end;
+	while (n > 0 && !has_responded(p, n - 1))
+		n--;
+	return n;
+}
+
+/* The hop for the next packet of this pass; at least `end` if there is none. After a long silence a
+ * trace by TCP skips to the largest TTL, which shows whether the port responds. */
+static int choose_hop(const struct path *p)
+{
+	int index = next_silent(p, p->next);
+	if (uses_tcp(p) && index < p->end &&
+		index >= count_routers(p) + syns_beyond_router[p->pass])
+		return next_silent(p, p->end - 1);
+	return index;
+}
+
 /* Sends one packet, or ends a pass. */
 static void advance_trace(void *arg)
 {
 	struct path *p = arg;
 	bool is_complete = next_silent(p, 0) >= p->end && p->trace.ping != TRACE_PING_SILENT;
 	int64_t wait_ms = p->sent_at_ms + WAIT_MS - clock_now_ms();
-	p->next = next_silent(p, p->next);
+	p->next = choose_hop(p);
 	if (p->next < p->end)
 		send_next(p);
 	else if (!is_complete && wait_ms > 0)
@@ -346,6 +403,8 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *f
 				    : "the host has no address that this probe may ping");
 	else if (!set_addresses(p, to))
 		fail(p, reason_text_en(REASON_INTERNAL_SOURCE));
+	else if (uses_tcp(p) && find_to_same_address(p, PATH_SENDING) != NULL)
+		p->stage = PATH_QUEUED;
 	else
 		begin_pass(p);
 }

@@ -2,7 +2,8 @@
 /*
  * Traces the path to a host: sends packets with a TTL of 1, 2, 3 …, and learns the routers from
  * their errors. The packets are pings, or TCP SYNs to a port (probe/net/syn.h). A trace by TCP also
- * pings the host twice, if the probe may. A trace takes at most four seconds and 62 small packets.
+ * pings the host twice, if the probe may. A trace sends at most 62 small packets. It takes at
+ * most four seconds by ICMP, and 18 by TCP, where it also waits for earlier traces to its address.
  * Only a few run at a time, and in a minute.
  */
 #ifndef QUORATE_PROBE_TRACER_H

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 """The paths to a target, as evidence for a fault on the way: routers and faults are the test's own."""
 import socket
+import struct
+import threading
 from typing import Any
 
 from lab import Coordinator, Lab, check, equal, read, wait_for
@@ -117,6 +119,73 @@ def test_traces(lab: Lab) -> None:
     behind.cut(sites["tokyo"])
     paths = traced_alert(c, "ping", "regional")["paths"]
     equal((paths["finding"], paths["last_common"], paths["failing"].get("port"), paths.get("stop")), ("common", behind.core.address, None, None), "two traces by ICMP")
+
+
+def host_behind_routers(network: Any, n: int) -> NetworkSite:
+    """The host TARGET, behind this namespace and N more routers in a row."""
+    forward()
+    near: NetworkSite = network.site("router1")
+    run("ip", "route", "add", "10.78.0.0/16", "via", near.address)
+    for left in reversed(range(n)):
+        far = network.site(f"before{left}")
+        forward(*near.prefix)
+        run("ip", "link", "delete", far.wire)
+        near.run("sh", "-ec", f"ip link add far type veth peer name eth0 netns {far.holder.pid}; ip address add 10.78.{left}.1/24 dev far; ip link set far up")
+        far.run("sh", "-ec", f"ip address add 10.78.{left}.2/24 dev eth0; ip link set eth0 up; ip route add default via 10.78.{left}.1")
+        near.run("ip", "route", "add", "10.78.0.0/16", "via", f"10.78.{left}.2")
+        near = far
+    return near
+
+
+class Syns:
+    """The SYNs of traces that SITE sends to TARGET, as (the kernel's time in seconds, port, TTL). Those of checks have a TTL of 64."""
+
+    def __init__(self, lab: Lab, site: NetworkSite) -> None:
+        so_timestampns, eth_p_ip = 35, 0x0800
+        self.seen: list[tuple[float, int, int]] = []
+        self.socket = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM)
+        self.socket.setsockopt(socket.SOL_SOCKET, so_timestampns, 1)
+        self.socket.bind((site.wire, eth_p_ip))
+        lab.closers.append(self.socket.close)
+        threading.Thread(target=self.read, daemon=True).start()
+
+    def read(self) -> None:
+        while True:
+            try:
+                packet, notes, _, _ = self.socket.recvmsg(40, 64)
+            except OSError:  # the test is over
+                return
+            if packet[9] == socket.IPPROTO_TCP and socket.inet_ntoa(packet[16:20]) == TARGET and packet[33] == 2 and packet[8] <= 30:
+                seconds, nanoseconds = struct.unpack("ll", notes[0][2])
+                self.seen.append((seconds + nanoseconds / 1e9, int.from_bytes(packet[22:24], "big"), packet[8]))
+
+
+@needs("netns", "slow", seconds=70)
+def test_traces_paced(lab: Lab) -> None:
+    """Three ports of a host 12 hops away fall silent. The traces send few SYNs, slowly, and each alert has its trace before the page."""
+    network = Network(lab)
+    far, site, ports = host_behind_routers(network, 10), network.site("tokyo"), (80, 81, 82)
+    for port in ports:
+        lab.closers.append(in_namespace(far.holder.pid, lambda: socket.create_server(("", port), backlog=4096)).close)
+    syns, pager = Syns(lab, site), Receiver(lab, "pager")
+    c = lab.coordinator(channels=[{"name": "pager", "ntfy": pager.url, "digest": "0s"}], wake_after="45s", **ipc(lab, "traces")).start()
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", prefix=site.prefix, allow=["10.78.0.0/24"]).start())
+    lab.wait_settled(c)
+    for port in ports:
+        lab.monitor(c, f"port{port}", "tcp", f"{TARGET}:{port}")
+    for port in ports:
+        lab.wait_state(c, f"port{port}", "up", 40)
+    far.run("nft", "add table inet lab; add chain inet lab in { type filter hook input priority 0; }; add rule inet lab in tcp dport 80-82 drop")
+
+    wait_for(lambda: any(d.json["priority"] == 5 for d in pager.deliveries), "the page", 120)
+    equal(sorted((a.get("paths") or {}).get("stop", "") for a in c.alerts(state="open")),
+          [f"from tokyo, the last router that responds is 10.78.1.2 (hop 11); the host responds to ping, but not on port {port}" for port in ports], "the traces")
+    times = [at for at, _, _ in syns.seen]
+    most = max(sum(begin <= at <= begin + 1 for at in times) for begin in times)
+    print(f"{len(times)} SYNs in {times[-1] - times[0]:.1f} s, at most {most} in a second")
+    check(most <= 4, f"{most} SYNs in a second")
+    equal([sum(to == port and ttl > 11 for _, to, ttl in syns.seen) for port in ports], [16] * 3, "the SYNs that reach the host")
 
 
 @needs("netns", "root", "servers", "logins", seconds=10)
