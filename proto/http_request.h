@@ -17,6 +17,10 @@ struct http_response {
 	char error[CURL_ERROR_SIZE];
 };
 
+/* How long a client keeps the address of a coordinator. libcurl's default is a minute, whatever the
+ * TTL is, which would delay a failover by DNS. */
+#define COORDINATOR_DNS_CACHE_S 2L
+
 /* Only the URL is required, and it may be set later. */
 struct http_call {
 	const char *url;

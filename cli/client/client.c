@@ -144,6 +144,7 @@ struct curl_slist *client_prepare(struct client *c, const char *method, const ch
 	curl_easy_setopt(c->curl, CURLOPT_CUSTOMREQUEST, method);
 	curl_easy_setopt(c->curl, CURLOPT_ERRORBUFFER, c->problem);
 	curl_easy_setopt(c->curl, CURLOPT_CONNECTTIMEOUT_MS, CONNECT_TIMEOUT_MS);
+	curl_easy_setopt(c->curl, CURLOPT_DNS_CACHE_TIMEOUT, COORDINATOR_DNS_CACHE_S);
 	client_set_trust(c);
 	if (c->socket)
 		curl_easy_setopt(c->curl, CURLOPT_UNIX_SOCKET_PATH, c->socket);

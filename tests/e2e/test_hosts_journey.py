@@ -370,11 +370,6 @@ def step_restore(d: Deployment) -> None:
     d.guide("new-coordinator", "quorate.site --tags coordinator")
     shutil.copytree(old.root + backup, d.server.root + "/root/backup")
     old.clean()
-    # A probe that still has the old address in its cache would be reported as lost 30 s after the restore.
-    for name in d.probes:
-        for stream in ("orders", "report"):
-            wait_for(lambda name=name, stream=stream: re.search(f"stream={stream} .*none of the pinned keys", d.hosts[name].sh("journalctl -q -u quorate-probe"))
-                     or time.sleep(1), f"{name} at the new address", 120)
     d.paste(phrase(ANSIBLE, "restore BACKUP").replace("BACKUP", "/root/backup"))
     equal(d.play("restored", "site").sum("changed"), 0, "changes after the restore")
     equal({p["id"] for p in d.ask("probe list")["items"]}, probes, "the probes")

@@ -1,8 +1,12 @@
 # SPDX-License-Identifier: MIT
 """The coordinator gets another address and port, while its probes run on three other hosts."""
+import contextlib
 import itertools
 import json
 import signal
+import socket
+import threading
+import time
 
 from lab import REGIONS, Coordinator, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
@@ -128,3 +132,37 @@ def test_move_local_probe(lab: Lab) -> None:
     c.stop()
     c.start()
     check(moved(), "the probe votes without the former port")
+
+
+@needs("netns", seconds=8)
+def test_move_by_dns(lab: Lab) -> None:
+    """When the coordinator's name gets another address, a probe stops trying the old one, which libcurl would keep for a minute."""
+    def point_to(address: str) -> str:
+        with open(lab.file("hosts"), "w") as hosts:
+            hosts.write(f"127.0.0.1 localhost\n{address} door.example.net\n")
+        return str(hosts.name)
+
+    def turn_away(server: socket.socket) -> None:
+        with contextlib.suppress(OSError):  # the test is over
+            while True:
+                server.accept()[0].close()
+                attempts.append(time.monotonic())
+
+    run("mount", "--bind", point_to("127.0.0.1"), "/etc/hosts")
+    lab.closers.append(lambda: run("umount", "/etc/hosts"))
+    port = free_port()
+    attempts: list[float] = []
+    c = lab.coordinator(door={"listen": f"127.0.0.1:{port}", "addresses": [f"door.example.net:{port}"]}).start()
+    lab.regions(c, ["tokyo"])
+    probe = Joined(lab, "tokyo-1")
+    equal(probe.join(add(lab, c, "tokyo-1", "tokyo")).returncode, 0, "the join")
+    former = socket.create_server(("127.0.0.2", port))
+    lab.closers.append(former.close)
+    threading.Thread(target=turn_away, args=(former,), daemon=True).start()
+    point_to("127.0.0.2")
+    probe.start()
+    wait_for(lambda: attempts, "an attempt at the old address")
+    point_to("127.0.0.1")
+    moved = time.monotonic()
+    lab.wait_connected(c, probe, timeout=120)
+    equal([round(at - moved) for at in attempts if at > moved + 30], [], "attempts at the old address, in seconds after the change")
