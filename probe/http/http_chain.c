@@ -195,9 +195,14 @@ static enum reason judge_target(
 		(void)http_trail_add(
 			&chain->trail, chain->request.url, chain->method, chain->with_body, NULL);
 	change_method(chain);
-	if (http_trail_add(&chain->trail, target, chain->method, chain->with_body,
-		    chain->shared != NULL ? chain->hop.easy : NULL)) {
-		explain_loop(chain, target, detail);
+	int repeats = http_trail_add(&chain->trail, target, chain->method, chain->with_body,
+		chain->shared != NULL ? chain->hop.easy : NULL);
+	/* A flood filter sends a client back once, and remembers its address. A request that may
+	 * have an effect is not repeated, and a return that the limit cuts short counts as a loop. */
+	bool may_repeat = chain->method == METHOD_GET || chain->method == METHOD_HEAD;
+	if (repeats > (may_repeat ? 1 : 0) ||
+		(chain->trail.has_returned && index >= chain->rules.follow)) {
+		explain_loop(chain, repeats > 0 ? target : "an earlier URL", detail);
 		return REASON_HTTP_REDIRECT_LOOP;
 	}
 	if (index >= chain->rules.follow) {

@@ -41,15 +41,16 @@ static bool is_same(const struct http_step *a, const struct http_step *b)
 	       a->with_body == b->with_body;
 }
 
-bool http_trail_add(
+int http_trail_add(
 	struct http_trail *trail, const char *url, int method, bool with_body, CURL *easy)
 {
 	const struct http_step next = {
 		hash_bytes(url, strlen(url)), hash_of_cookies(easy), method, with_body};
+	int repeats = 0;
 	for (int i = 0; i < trail->n; i++)
-		if (is_same(&trail->step[i], &next))
-			return true;
+		repeats += is_same(&trail->step[i], &next);
+	trail->has_returned |= repeats > 0;
 	if (trail->n < (int)ARRAY_LEN(trail->step))
 		trail->step[trail->n++] = next;
-	return false;
+	return repeats;
 }

@@ -23,11 +23,12 @@ struct http_step {
 struct http_trail {
 	struct http_step step[HOPS_MAX + 1];
 	int n;
+	bool has_returned; /* some request was there before */
 };
 
 /* Adds the next request. EASY is the transfer before, whose cookies will be sent; NULL: there was
- * none. Returns whether the same request was made before. */
-bool http_trail_add(
+ * none. Returns how often the same request was made before. */
+int http_trail_add(
 	struct http_trail *trail, const char *url, int method, bool with_body, CURL *easy);
 
 #endif

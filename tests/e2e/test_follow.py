@@ -1,9 +1,14 @@
 # SPDX-License-Identifier: MIT
 """`follow: true` follows redirects as a browser does, with probes and coordinators of every version."""
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from threading import Thread
+from uuid import uuid4
+
 from lab import Lab, check, equal, free_port, wait_for
 from needs import needs
-from peers import Site
+from peers import Site, run
 from released import NOW, Released, each_version
+from test_check import Checks
 from test_join import Joined
 
 MONITORS = "/api/v1/monitors"
@@ -127,3 +132,32 @@ def test_follow_from_organization(lab: Lab) -> None:
             done = NOW.quorate(lab, c, *words.split(), input=text)
             equal((done.returncode == 0, "expect.follow" in done.stderr), (org == "acme", org == "plain"), f"{words}: {done.stderr}")
     equal(meaning(c), dict.fromkeys("abc", (20, True)), "the monitors")
+
+
+@needs(seconds=3)
+def test_follow_one_return(lab: Lab) -> None:
+    """A flood filter sends a visitor back to the same URL, without a cookie. That is up, as for curl. A loop is one at every limit."""
+    admitted: list[str] = []
+
+    class Filter(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            first = self.path.split("/")[1]
+            to = {"": f"/admit/{uuid4()}", "admit": "/", "closed": f"/deny/{uuid4()}", "deny": "/closed", "self": "/self", "a": "/b", "b": "/a"}[first]
+            if first == "admit":
+                admitted.append(self.path)
+            elif first == "" and admitted:
+                admitted.pop()
+                to = ""
+            self.send_response_only(302 if to else 200)
+            if to:
+                self.send_header("Location", to)
+            self.end_headers()
+
+    site = HTTPServer(("127.0.0.1", 0), Filter)
+    Thread(target=site.serve_forever, daemon=True).start()
+    lab.closers.append(site.shutdown)
+    url, checks = f"http://127.0.0.1:{site.server_port}", Checks(lab, allow=["127.0.0.0/8"])
+    run("curl", "-sSfL", "--noproxy", "*", url + "/")
+    for path, limit, reason in (("/", 20, "ok"), ("/", 2, "ok"), *((path, limit, LOOP) for path in ("/self", "/a", "/closed") for limit in (1, 2, 3, 20))):
+        r, = checks.result("http", url + path, "--follow", str(limit), status=0 if reason == "ok" else 2)
+        equal(r["reason"], reason, f"{path} with a limit of {limit}: {r}")

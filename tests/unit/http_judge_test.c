@@ -604,7 +604,7 @@ static void cookies_live_as_long_as_a_chain(void **state UNUSED)
 	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
 }
 
-/* The same URL again may be another request; the same request again is a loop. */
+/* The same URL again may be another request; the same GET for the third time is a loop. */
 static void a_loop_is_the_same_request_again(void **state UNUSED)
 {
 #define KEPT "request: {cookies: true}\n"
@@ -621,9 +621,10 @@ static void a_loop_is_the_same_request_again(void **state UNUSED)
 			"request: {method: POST, body: a=1, cookies: true}\nexpect: {follow: 20}",
 			"http.redirect_loop", NULL},
 	};
+	static const size_t requests[ARRAY_LEN(cases)] = {2, 2, 2, 3, 2};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		check_cases("http", plain_port, &cases[i], 1);
-		assert_in_range(kit.result.hops.n, 1, 2);
+		assert_int_equal(kit.result.hops.n, requests[i]);
 	}
 }
 
