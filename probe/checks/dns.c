@@ -22,12 +22,14 @@
 #include "proto/base/buf.h"
 #include "probe/net/waits.h"
 #include "proto/base/clock.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/plural.h"
 #include "proto/base/rand.h"
 #include "proto/monitor/monitor.h"
 #include "quorate/sentence.h"
 
+#include <arpa/nameser.h>
 #include <errno.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
@@ -184,6 +186,17 @@ static void complete_query(struct dns_attempt *s, const struct dns_answer *a)
 	dns_judge(check, &s->question, a, s->base.at);
 }
 
+/* Like a lookup, a check without `server` goes on to the machine's next name server if one cannot
+ * or will not answer. The response of the last one is evaluated. */
+static bool is_for_next_server(const struct dns_attempt *s, int rcode)
+{
+	const struct monitor *m = s->check->monitor;
+	char name[DNS_RCODE_SIZE];
+	return (rcode == ns_r_servfail || rcode == ns_r_notimpl || rcode == ns_r_refused) &&
+	       m->request->server == NULL && race_has_alternative(&s->base) &&
+	       !strings_have(&m->expect->rcode, dns_rcode_name(rcode, name));
+}
+
 /* Handles a response. Returns false if it belongs to another query, so that the check keeps
  * waiting. */
 static bool handle_dns_response(struct dns_attempt *s, const void *data, size_t size_bytes)
@@ -215,6 +228,10 @@ static bool handle_dns_response(struct dns_attempt *s, const void *data, size_t 
 			query_over_udp(s);
 		else
 			query_over_tcp(s);
+	} else if (is_for_next_server(s, a.rcode)) {
+		char name[DNS_RCODE_SIZE];
+		race_fail(&s->base, dns_judge_rcode_reason(a.rcode),
+			mem_printf("%s from %s", dns_rcode_name(a.rcode, name), s->base.at));
 	} else {
 		complete_query(s, &a);
 	}

@@ -164,7 +164,7 @@ static void list_records(struct dns_evaluation *j)
 		snprintf(j->shown + at, room - at, " and %zu more", a->n_records - SHOWN_MAX);
 }
 
-static enum reason rcode_reason(int rcode)
+enum reason dns_judge_rcode_reason(int rcode)
 {
 	switch (rcode) {
 	case 2:
@@ -216,8 +216,8 @@ static void evaluate_rcode(struct dns_evaluation *j)
 		report_mismatch(j, REASON_DNS_RCODE,
 			"%.80s must not have such a record, but has %.120s", target, j->shown);
 	else
-		report_mismatch(j, rcode_reason(rcode), "%s from %s for %.120s %s", name, j->at,
-			target, record);
+		report_mismatch(j, dns_judge_rcode_reason(rcode), "%s from %s for %.120s %s", name,
+			j->at, target, record);
 }
 
 static void evaluate_flags(struct dns_evaluation *j)

@@ -25,5 +25,7 @@ void dns_spelling_init(
  * regular expression that is found in RECEIVED. *LEFT_US is the remaining time for that. */
 enum pattern_found dns_record_matches(enum dns_record record, const struct dns_spelling *received,
 	const struct dns_spelling *expected, int64_t *left_us);
+/* The reason for an RCODE that the monitor does not expect. */
+enum reason dns_judge_rcode_reason(int rcode);
 
 #endif

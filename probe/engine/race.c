@@ -124,6 +124,12 @@ bool race_fail_if_filtered(struct race_attempt *a)
 	return true;
 }
 
+bool race_has_alternative(const struct race_attempt *a)
+{
+	const struct race *race = a->race;
+	return race->winner == NULL && (race->started < race->n || count_pending(race) > 1);
+}
+
 void race_win(struct race_attempt *a)
 {
 	struct race *race = a->race;

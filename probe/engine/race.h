@@ -86,6 +86,8 @@ void race_start(struct race *race, const struct sockaddr_storage *addresses, int
 /* A has a sign of life, but no response yet. The next attempt waits for an equal share of the
  * remaining time. */
 void race_hold(struct race_attempt *a);
+/* Whether an attempt other than the pending A may still respond. */
+bool race_has_alternative(const struct race_attempt *a);
 /* A has responded: stops all other attempts. May be called again. */
 void race_win(struct race_attempt *a);
 /* A has failed, and is stopped. Takes ownership of DETAIL. */

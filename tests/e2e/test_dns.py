@@ -5,7 +5,8 @@ import os
 import subprocess
 from types import SimpleNamespace
 
-from lab import BUILD, PEERS, Child, Failure, check, equal, free_port, wait_for, write
+from lab import BUILD, PEERS, Child, Failure, Lab, check, equal, free_port, wait_for, write
+from names import Unbound, serve_names
 from needs import needs
 from peers import Nginx, Receiver, certificates, server as site
 from test_check import PROGRAM, Checks
@@ -309,3 +310,17 @@ def test_rebinding_long(lab):
     check(program, f"none of {builds} is built: make SANITIZE=address test-programs")
     done = subprocess.run([program], env={**lab.env, "TRIES": "10000"}, capture_output=True, text=True, timeout=900)
     check(done.returncode == 0 and "10000 tries: 0 reached the forbidden listeners" in done.stdout, done.stdout + done.stderr)
+
+
+@needs(seconds=5)
+def test_dns_next_name_server(lab: Lab) -> None:
+    """Without `server`, a check asks the probe's next name server after REFUSED, as a lookup does, but not after an answer."""
+    good, empty, refusing = serve_names(lab, ["shop.example"]), Unbound(lab, "empty").run(), Unbound(lab, "refusing")
+    write(refusing.records_file, "access-control: 127.0.0.0/8 refuse\n")
+    refusing.run()
+    for servers, options, status, reason in (((refusing, good), (), 0, "ok"), ((refusing, empty), (), 2, "dns.nxdomain"), ((empty, good), (), 2, "dns.nxdomain"),
+                                             ((refusing,), (), 2, "dns.refused"), ((refusing, good), ("--rcode", "REFUSED"), 0, "ok"),
+                                             ((good,), ("--server", refusing.address), 2, "dns.refused")):
+        checks = Checks(lab, allow=["127.0.0.0/8"], name_servers=[s.address for s in servers])
+        r, = checks.result("dns", "shop.example", *options, status=status)
+        equal(r["reason"], reason, f"{[s.name for s in servers]} with {options}: {r}")
