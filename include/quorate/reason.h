@@ -149,7 +149,7 @@ enum reason_class {
 	X(INTERNAL_OVERLOAD,      "internal.overload",       INTERNAL, "the probe could not keep its schedule",                  "プローブがスケジュールを守れませんでした") \
 	X(INTERNAL_CLOCK,         "internal.clock",          INTERNAL, "the probe's clock is wrong or has jumped",                 "プローブの時計がずれています") \
 	X(INTERNAL_SELF_TEST,     "internal.self_test",      INTERNAL, "the probe's own network failed its self-test",           "プローブ自身のネットワークが自己診断に失敗しました") \
-	X(INTERNAL_NETWORK,       "internal.network",        INTERNAL, "the probe itself has no network",                        "プローブ自身がネットワークに接続できません") \
+	X(INTERNAL_NETWORK,       "internal.network",        INTERNAL, "the probe has no route to the target's addresses",       "プローブから対象のアドレスへの経路がありません") \
 	X(INTERNAL_PROXY,         "internal.proxy",          INTERNAL, "the proxy between the probe and the target does not work", "プローブと対象の間のプロキシが機能していません") \
 	X(INTERNAL_REGISTRY,      "internal.registry",       INTERNAL, "the domain's registry could not be queried",               "ドメインのレジストリに照会できませんでした") \
 	X(INTERNAL_RATE_LIMITED,  "internal.rate_limited",   INTERNAL, "the server limits the rate of this probe's requests",    "サーバーがプローブからのリクエスト頻度を制限しています") \

@@ -61,7 +61,7 @@ static const struct sample samples[] = {
 	{"probe", "probe.dissent", "probe tokyo-1 (tokyo) contradicts the quorum on 12 of its 40 monitors", PROBE},
 	{"probe", "probe.dissent", "probe tokyo-1 (tokyo) contradicted the quorum, but does not now", PROBE},
 	{"probe", "probe.quarantine", "probe tokyo-1 (tokyo) contradicts the quorum on 12 of its 40 monitors; its votes do not count until it agrees again", PROBE},
-	{"probe", "probe.excluded", "probe tokyo-1 (tokyo) is connected, but its results are not votes: the probe itself has no network; run 'quorate-probe doctor' on it", PROBE},
+	{"probe", "probe.excluded", "probe tokyo-1 (tokyo) is connected, but its results are not votes: the probe has no route to the target's addresses; run 'quorate-probe doctor' on it", PROBE},
 	{"probe", "probe.twins", "token used twice: two programs claim to be probe tokyo-1 (tokyo); both are rejected. 'quorate probe token tokyo-1' issues a new token", PROBE},
 	{"probe", "probe.flood", "probe tokyo-1 (tokyo) exceeds its rate limits, and is throttled; 'limits' in the coordinator's configuration sets them", PROBE},
 	{"probe", "probe.unproven", "2 monitors are judged without the seats that cannot reach the target (shop, wiki); set 'regions' in the monitor, or 'allow' in probe.yml, or admit the probes at the target's firewall", FLEET},
