@@ -253,7 +253,7 @@ static const struct field result_fields[] = {
 	{.name = "response_headers", .type = FIELD_LIST, .offset = OF(response_headers), .flags = FIELD_SPARSE, .sub = &header_schema,
 		.max = RESPONSE_HEADERS_MAX, .doc = "Of a failed HTTP check: the headers that identify the responding server and the request."},
 	{.name = "resolved", .type = FIELD_LIST, .offset = OF(resolved), .flags = FIELD_SPARSE, .sub = &resolved_schema,
-		.max = RESOLVED_HOSTS_MAX, .doc = "Of a failed or slow check without a proxy: the names that it has resolved."},
+		.max = RESOLVED_HOSTS_MAX, .doc = "Of a failed or slow check without a proxy: the names that it has resolved, unless they have more than 16 addresses; see `addresses_left_out`."},
 	{.name = "families", .type = FIELD_LIST, .offset = OF(families), .sub = &family_schema, .max = 2,
 		.doc = "With `request.family: both`, what each family found."},
 	{.name = "addresses", .type = FIELD_LIST, .offset = OF(addresses), .sub = &family_schema, .max = ADDRESSES_MAX,

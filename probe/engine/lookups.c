@@ -14,7 +14,7 @@
 struct lookup {
 	struct lookup *next;
 	const char *host; /* stored after the addresses */
-	int n;
+	int n, left_out;
 	struct sockaddr_in6 address[]; /* large enough for both families */
 };
 
@@ -22,7 +22,7 @@ void lookups_add(struct lookup **lookups, const char *host, const struct address
 {
 	struct sockaddr_storage literal;
 
-	if (found->left_out > 0 || net_parse_literal(host, &literal))
+	if (net_parse_literal(host, &literal))
 		return;
 	for (int n = 1; *lookups; lookups = &(*lookups)->next, n++)
 		if (n == RESOLVED_HOSTS_MAX || host_same((*lookups)->host, host))
@@ -31,7 +31,7 @@ void lookups_add(struct lookup **lookups, const char *host, const struct address
 	struct lookup *one = mem_resize(
 		NULL, sizeof(*one) + (size_t)found->n * sizeof(*one->address) + host_bytes, 1);
 
-	*one = (struct lookup){.n = found->n};
+	*one = (struct lookup){.n = found->n, .left_out = found->left_out};
 	for (int i = 0; i < found->n; i++)
 		memcpy(&one->address[i], &found->item[i], sizeof(*one->address));
 	one->host = memcpy(&one->address[one->n], host, host_bytes);
@@ -44,13 +44,19 @@ void lookups_write(const struct lookup *lookups, struct result *result)
 	char text[NET_ADDRESS_SIZE];
 	size_t n = 0;
 
-	for (const struct lookup *one = lookups; one; one = one->next, n++) {
+	for (const struct lookup *one = lookups; one; one = one->next) {
+		/* Readers take a list for complete, and would report the others as removed. */
+		if (one->left_out > 0) {
+			result->addresses_left_out = one->left_out;
+			continue;
+		}
 		hosts = mem_resize(hosts, n + 1, sizeof(*hosts));
 		hosts[n] = (struct resolved_host){.host = mem_strdup(one->host)};
 		for (int i = 0; i < one->n; i++)
 			strings_add(&hosts[n].addresses,
 				mem_strdup(net_format(
 					(const struct sockaddr *)&one->address[i], text)));
+		n++;
 	}
 	result->resolved = (struct list){.item = hosts, .n = n};
 }

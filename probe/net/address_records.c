@@ -88,8 +88,8 @@ int address_records_add_message(
 	if (name_bytes < 0 || end - at - name_bytes < NS_QFIXEDSZ)
 		return -1;
 	at += name_bytes + NS_QFIXEDSZ;
-	for (unsigned left = read_u16(message + 6);
-		left && at && (r->sorted || r->found.n < ADDRESSES_MAX); left--)
+	for (unsigned left = read_u16(message + 6); left && at; left--)
 		at = add_record(r, message, end, at);
-	return at != NULL ? 0 : -1;
+	/* Once an unsorted list is full, further records are only counted. */
+	return at != NULL || (!r->sorted && r->found.n == ADDRESSES_MAX) ? 0 : -1;
 }

@@ -333,7 +333,8 @@ static void query_free(struct resolver_query *q)
 static void sort_addresses(const struct addresses *found, struct addresses *out)
 {
 	static const int order[] = {AF_INET6, AF_INET};
-	out->n = out->left_out = 0;
+	out->n = 0;
+	out->left_out = found != NULL ? found->left_out : 0;
 	for (size_t i = 0; found != NULL && i < ARRAY_LEN(order); i++)
 		for (int k = 0; k < found->n; k++)
 			if (found->item[k].ss_family == order[i])

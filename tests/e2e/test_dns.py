@@ -324,3 +324,14 @@ def test_dns_next_name_server(lab: Lab) -> None:
         checks = Checks(lab, allow=["127.0.0.0/8"], name_servers=[s.address for s in servers])
         r, = checks.result("dns", "shop.example", *options, status=status)
         equal(r["reason"], reason, f"{[s.name for s in servers]} with {options}: {r}")
+
+
+@needs(seconds=3)
+def test_dns_many_addresses(lab: Lab) -> None:
+    """A failed check lists all addresses of its name, or says how many it has left out."""
+    names = Unbound(lab)
+    names.write_records({f"n{n}.example": [f"127.0.1.{i + 1}" for i in range(n)] for n in (16, 17, 20)})
+    checks, port = Checks(lab, allow=["127.0.0.0/8"], name_servers=[names.run().address]), free_port()
+    for n, listed, left_out in ((16, [16], 0), (17, [], 1), (20, [], 4)):
+        r, = checks.result("tcp", f"n{n}.example:{port}", status=2)
+        equal(([len(host["addresses"]) for host in r.get("resolved", [])], r.get("addresses_left_out", 0)), (listed, left_out), f"{n} addresses: {r}")
