@@ -14,9 +14,12 @@
 #include <brotli/decode.h>
 #include <zlib.h>
 #include <zstd.h>
+#include <zstd_errors.h>
 
 #define STAGES_MAX   4
 #define OUTPUT_BYTES 16384
+/* Browsers reject a window of more than 8 MiB (RFC 9659). */
+#define ZSTD_WINDOW_BITS 23
 
 enum coding { NO_CODING, GZIP, DEFLATE, BROTLI, ZSTD, UNSUPPORTED };
 
@@ -107,6 +110,8 @@ static void start(struct stage *s, uint8_t first)
 	} else if (s->coding == ZSTD) {
 		s->zstd = ZSTD_createDStream();
 		ensure(s->zstd != NULL);
+		ensure(!ZSTD_isError(
+			ZSTD_DCtx_setParameter(s->zstd, ZSTD_d_windowLogMax, ZSTD_WINDOW_BITS)));
 	} else {
 		/* Some servers send deflate without the header of RFC 1950, whose first byte is
 		 * 0x08 to 0x78. */
@@ -158,6 +163,8 @@ static const char *step_zstd(struct stage *s, struct flow *f)
 	ZSTD_outBuffer out = {f->out, f->out_bytes, 0};
 	size_t rc = ZSTD_decompressStream(s->zstd, &out, &in);
 	advance(f, in.pos, out.pos);
+	if (ZSTD_getErrorCode(rc) == ZSTD_error_frameParameter_windowTooLarge)
+		return "the zstd window exceeds 8 MiB, which browsers reject";
 	return ZSTD_isError(rc) ? "invalid zstd data" : NULL;
 }
 

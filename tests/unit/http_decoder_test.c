@@ -154,6 +154,18 @@ static void invalid_data_is_refused(void **state UNUSED)
 	assert_int_equal(decode("gzip", 7, NO_LIMIT), HTTP_DECODER_OK);
 }
 
+static void a_zstd_window_has_at_most_8_mib(void **state UNUSED)
+{
+	/* A frame with one raw block. Its sixth byte is the window (RFC 8878, section 3.1.1.1.2). */
+	static const char frame[] = "\x28\xb5\x2f\xfd\x00\x68\x29\x00\x00hello";
+	packed.n = sizeof(frame) - 1;
+	memcpy(packed.data, frame, packed.n);
+	assert_decoded("zstd", "hello", 5);
+	packed.data[5]++; /* 9 MiB */
+	assert_int_equal(decode("zstd", 1, NO_LIMIT), HTTP_DECODER_INVALID);
+	assert_int_equal(decode("zstd", packed.n, NO_LIMIT), HTTP_DECODER_INVALID);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -162,6 +174,7 @@ int main(void)
 		cmocka_unit_test(nested_codings_are_decoded_in_reverse),
 		cmocka_unit_test(the_sink_stops_it),
 		cmocka_unit_test(invalid_data_is_refused),
+		cmocka_unit_test(a_zstd_window_has_at_most_8_mib),
 	};
 	return cmocka_run_group_tests(tests, setup, NULL);
 }
