@@ -178,17 +178,26 @@ static const char *shown_url(const struct http_chain *chain)
 	return shown != NULL && strcmp(chain->url, chain->request.url) == 0 ? shown : chain->url;
 }
 
+/* The statuses with which servers reject a client certificate, or its absence. 495 and 496 are
+ * those of nginx. */
+static bool may_concern_identity(int64_t status)
+{
+	return status == 400 || status == 401 || status == 403 || status == 495 || status == 496;
+}
+
 enum reason http_judge(struct http_chain *chain, char detail[RESULT_DETAIL_MAX_BYTES])
 {
 	const struct expect *expect = chain->rules.expect;
 	const struct http_hop *hop = &chain->hop;
 	enum reason reason;
 	if (!status_is_expected(expect, hop->status)) {
-		char note[CERT_IDENTITY_NOTE_SIZE];
+		char note[CERT_IDENTITY_NOTE_SIZE] = "";
 		const char *withheld = http_chain_withheld_note(chain);
+		if (may_concern_identity(hop->status))
+			cert_check_identity_note(&hop->cert, note);
 		snprintf(detail, RESULT_DETAIL_MAX_BYTES, SAY_STATUS, (long long)hop->status,
 			*withheld != '\0' ? 100 : 200, shown_url(chain),
-			*withheld != '\0' ? withheld : cert_check_identity_note(&hop->cert, note));
+			*withheld != '\0' ? withheld : note);
 		return REASON_HTTP_STATUS;
 	}
 	if (!version_is_expected(expect, hop)) {

@@ -154,18 +154,22 @@ def test_certificates_nginx(lab):
     c.env["SSL_CERT_FILE"] = bank.path("ca")
     bank.issue("site", "via", more=AIA)
     whole = write(lab.file("whole.pem"), open(bank.path("site")).read() + open(bank.path("via")).read())
-    ports = [free_port() for _ in range(3)]
+    ports = [free_port() for _ in range(4)]
     body = 'location / { return 200 "a shop"; }'
+    sealed = f"ssl_verify_client optional; ssl_client_certificate {bank.path('ca')}; location / {{ return 503; }}"
     mutual = f"ssl_verify_client on; ssl_client_certificate {bank.path('ca')}; {body}"
     key = bank.path("site", "key")
     Nginx(lab, "nginx", [server(f"127.0.0.1:{ports[0]}", body, (whole, key)), server(f"127.0.0.1:{ports[1]}", body, (bank.path("site"), key)),
-                         server(f"127.0.0.1:{ports[2]}", mutual, (whole, key))]).start(*(("127.0.0.1", p) for p in ports))
+                         server(f"127.0.0.1:{ports[2]}", mutual, (whole, key)),
+                         server(f"127.0.0.1:{ports[3]}", sealed, (whole, key))]).start(*(("127.0.0.1", p) for p in ports))
     for port, status, reason in ((ports[0], 0, "ok"), (ports[1], 2, "tls.incomplete_chain"), (ports[2], 2, "http.status")):
         r, = c.result(f"https://localhost:{port}/", status=status)
         equal(r["reason"], reason, f"reason: {r}")
     r, = c.result(f"https://localhost:{ports[2]}/", status=2)
     equal(r["status"], 400, "without a client certificate")
     check("; it asked for a client certificate" in r["detail"], f"the detail: {r['detail']}")
+    r, = c.result(f"https://localhost:{ports[3]}/", status=2)
+    check(r["status"] == 503 and "client certificate" not in r["detail"], f"a status that no certificate explains: {r}")
 
 
 @needs("slow", seconds=8)
