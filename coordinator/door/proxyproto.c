@@ -16,7 +16,8 @@
 #define FAMILY_TCP6   0x21
 #define FAMILY_LAST   0x32 /* the highest that the specification defines */
 
-static const unsigned char v2_signature[12] = "\r\n\r\n\0\r\nQUIT\n";
+static const unsigned char v2_signature[] = {
+	'\r', '\n', '\r', '\n', '\0', '\r', '\n', 'Q', 'U', 'I', 'T', '\n'};
 
 static bool is_v2(const struct proxyproto *p, const unsigned char *next)
 {
