@@ -4,8 +4,10 @@ import os
 import re
 import shutil
 import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
 
-from lab import ROOT, Child, check, equal, free_port, read, wait_for, write
+from lab import ROOT, Child, Coordinator, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
 from peers import Site, certificates
 from postgresql import CurrentPostgresql, Postgresql
@@ -70,22 +72,67 @@ def test_postgresql_dump(lab):
     end_dump(dump)
 
 
+def start_pgbouncer(lab: Lab, server: Postgresql, name: str, settings: str) -> str:
+    """Returns its URL, without a database."""
+    port, users = free_port(), write(lab.file("users.txt"), f'"quorate" "{server.password}"\n', 0o644)
+    conf = write(lab.file(name + ".ini"), (
+        f"[databases]\n* = host={server.folder}\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\nunix_socket_dir =\n"
+        f"user = nobody\nauth_type = scram-sha-256\nauth_file = {users}\n{settings}\n"), 0o644)
+    pool = Child(lab, name, [os.path.join(ROOT, "build/peers-pgbouncer/bin/pgbouncer"), conf])
+    pool.ends = (*pool.ends, 1)
+    pool.start()
+    wait_for(lambda: "process up" in pool.text(), "PgBouncer", 60)
+    return f"postgresql://quorate@127.0.0.1:{port}/"
+
+
+@needs("netns", "root", "servers", "pgbouncer", "slow", seconds=130)
+def test_postgresql_pgbouncer_keeps_lock(lab: Lab) -> None:
+    """PgBouncer keeps the sessions of a frozen coordinator, as of one without power. A start replaces it, but not one that is idle or migrates."""
+    server = Postgresql(lab).start()
+    pool = start_pgbouncer(lab, server, "pool", "pool_mode = session")
+
+    def on(database: str, name: str) -> Coordinator:
+        return lab.coordinator(name=name, store=pool + database, store_password_file=server.password_file)
+
+    for database in ("frozen", "idle", "migrating"):
+        server.ask(f"CREATE DATABASE {database}")
+    # These sessions are those of a start whose migration takes long: the one with the lock is idle.
+    for part, sql in (("state writer", "SELECT pg_advisory_lock(1366442324, 0);"), ("start", "SELECT pg_sleep(600);")):
+        session = subprocess.Popen([*server.inside, server.programs + "psql", "-Xq", "-h", server.folder, "-U", "quorate", "migrating"], text=True,
+                                   env={**os.environ, "PGPASSWORD": server.password, "PGAPPNAME": "quorate-coordinator 0123abcd " + part},
+                                   stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        lab.closers.append(session.kill)
+        print(sql, file=session.stdin, flush=True)
+    idle, frozen, successor = on("idle", "idle").start(60), on("frozen", "frozen").start(60), on("frozen", "successor")
+    os.makedirs(successor.dir, exist_ok=True)
+    for name in ("state.key", "admin.key"):
+        shutil.copy(os.path.join(frozen.dir, name), successor.dir)
+    frozen.freeze()
+    check("another coordinator is using this database" in refusal(successor), "a brief freeze keeps the lock")
+    wait_for(lambda: server.ask("SELECT max(state_change) < now() - interval '90 s' FROM pg_stat_activity WHERE datname = 'frozen' AND "
+                                "application_name LIKE (SELECT left(application_name, 29) || '%' FROM pg_stat_activity JOIN pg_locks USING (pid) "
+                                "WHERE datname = 'frozen' AND locktype = 'advisory')") == [["t"]] or time.sleep(1), "90 s of silence", 180, asserts=False)
+    successor.start(60)
+    check("store.lock_taken" in successor.text(), successor.text())
+    frozen.ends = (*frozen.ends, 1)
+    frozen.thaw()
+    with ThreadPoolExecutor() as threads:
+        for text in threads.map(refusal, [on("idle", "beside-idle"), on("migrating", "beside-migrating")]):
+            check("another coordinator is using this database" in text, text)
+    wait_for(lambda: not frozen.alive(), "the end of the frozen coordinator", 60)
+    check("store.replaced" in frozen.text(), frozen.text()[-1000:])
+    for c in (idle, successor):
+        check(c.api.answers() and "store.degraded" not in c.text(), c.text())
+    server.ask("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = 'migrating'")
+
+
 @needs("netns", "root", "servers", "pgbouncer", "slow", seconds=5)
 def test_postgresql_pgbouncer(lab):
     """Behind a PgBouncer that shares sessions, in whichever order, no coordinator starts or writes anything. With pool_mode = session it works."""
     server = Postgresql(lab).start()
-    users = write(lab.file("users.txt"), f'"quorate" "{server.password}"\n', 0o644)
 
     def behind(name, settings, **options):
-        port = free_port()
-        conf = write(lab.file(name + ".ini"), (
-            f"[databases]\npostgres = host={server.folder}\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\nunix_socket_dir =\n"
-            f"user = nobody\nauth_type = scram-sha-256\nauth_file = {users}\n{settings}\n"), 0o644)
-        pool = Child(lab, name, [os.path.join(ROOT, "build/peers-pgbouncer/bin/pgbouncer"), conf])
-        pool.ends = (*pool.ends, 1)
-        pool.start()
-        wait_for(lambda: "process up" in pool.text(), "PgBouncer", 60)
-        address = f"postgresql://quorate@127.0.0.1:{port}/postgres"
+        address = start_pgbouncer(lab, server, name, settings) + "postgres"
         if "round_robin" in settings:  # several idle server connections, which then take turns
             server.run("pgbench", "-n", "-c", "2", "-t", "1", "-f", write(lab.file("hold.sql"), "SELECT pg_sleep(0.3)", 0o644), address)
         return lab.coordinator(name="behind-" + name, store=address, store_password_file=server.password_file, **options)

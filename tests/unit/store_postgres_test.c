@@ -519,6 +519,26 @@ static void results_do_not_rely_on_lost_partitions_and_sources(void **state)
 
 /* ---- back to SQLite */
 
+/* The first run has lost its lock, as a frozen one does, but not the session of its results. */
+static void a_replaced_run_writes_no_results(void **state)
+{
+	struct postgres_store *replaced = store_of(state);
+	struct world *w = *state;
+	char why[WHY_SIZE] = "";
+
+	add_results(replaced, 1, 7, BEGIN_S, 1, 1);
+	pg_close(&replaced->writer[QUEUE_STATE]);
+	open_store(w);
+	for (int attempt = 0; attempt < 2; attempt++)
+		assert_int_not_equal(
+			pg_run(&replaced->writer[QUEUE_RESULTS], "DELETE FROM result", why),
+			PG_DONE);
+	assert_string_equal(why, "another coordinator has taken over");
+	add_results(w->store, 1, 7, BEGIN_S, 2, 1);
+	assert_int_equal(number(w->store, "SELECT count(*) FROM result"), 2);
+	postgres_backend.close(replaced);
+}
+
 static void ignore_count(void *arg, const char *what, int64_t n)
 {
 	(void)arg;
@@ -810,6 +830,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(lost_commits_are_made_again, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			results_do_not_rely_on_lost_partitions_and_sources, setup, teardown),
+		cmocka_unit_test_setup_teardown(a_replaced_run_writes_no_results, setup, teardown),
 		cmocka_unit_test_setup_teardown(results_move_to_sqlite, setup, teardown),
 		cmocka_unit_test_setup_teardown(who_is_alone_shares_with_nobody, setup, teardown),
 		cmocka_unit_test_setup_teardown(

@@ -7,6 +7,10 @@
  * same database, and one that was cut off learns when it returns whether another one has taken
  * over. Coordinators that share the database hold this lock together (runs.c), and each has one of
  * its own, only to learn when an earlier session of its own has ended.
+ *
+ * A pool or a proxy responds to the server's keepalives, and so keeps the sessions of a machine
+ * that is gone. A starting coordinator ends those. A timeout of the session would not do: it would
+ * also expire while another session migrates or loads, and never in the middle of a statement.
  */
 #include "coordinator/store/postgres/postgres.h"
 
@@ -21,6 +25,12 @@
 #define OWN_MS   20000 /* the server notices within 15 s that a machine is gone */
 #define PAUSE_US 200000
 #define OWN_LOCK 1000 /* plus the number of the node; lock 1 is for the migration */
+/* The results writer of every version runs a query each 5 s, and the state writer each minute. */
+#define SILENCE "interval '90 s'"
+/* The sessions that this role may end, and the part of their name that is the same for a run. */
+#define SESSIONS                                                                                    \
+	"(SELECT *, substring(application_name FROM '^quorate-coordinator ([0-9a-f]{8}) ') AS run " \
+	"FROM pg_stat_activity WHERE datname = current_database() AND usename = session_user)"
 
 struct holder {
 	bool free, mine;
@@ -64,17 +74,46 @@ static int try_lock(struct postgres_store *s, struct holder *out, char why[WHY_S
 	return end == PG_DONE ? 0 : -1;
 }
 
+/*
+ * Ends all sessions of each run that has the lock 0 and has been silent for SILENCE. A statement
+ * that the server is still working on is a sign of life, and so is a session whose state the server
+ * does not track.
+ */
+static int end_silent_runs(struct postgres_store *s, char why[WHY_SIZE])
+{
+	int64_t ended = 0;
+	enum pg_end end = pg_query(&s->writer[QUEUE_STATE],
+		"WITH session AS MATERIALIZED " SESSIONS ", silent AS MATERIALIZED "
+		"(SELECT run FROM session GROUP BY run "
+		"HAVING bool_or(pid IN (SELECT pid FROM pg_locks WHERE locktype = 'advisory' "
+		"AND granted AND classid = " LOCK_CLASS " AND objid = 0 AND objsubid = 2)) "
+		"AND bool_and((state_change < now() - " SILENCE " AND state <> 'disabled' "
+		"AND wait_event_type = 'Client') IS TRUE)) "
+		"SELECT count(pg_terminate_backend(pid)) FROM session JOIN silent USING (run)",
+		NULL, pg_read_number, &ended, why);
+
+	if (ended > 0)
+		log_warning(
+			"store.lock_taken sessions=%d detail=\"ended the sessions of a coordinator "
+			"that had the lock, and was silent for 90 s\"",
+			(int)ended);
+	return end == PG_DONE ? 0 : -1;
+}
+
 enum lock { LOCK_TAKEN, LOCK_OF_ANOTHER, LOCK_UNKNOWN };
 
-static enum lock lock(struct postgres_store *s, int64_t patience_ms, char why[WHY_SIZE])
+static enum lock lock(struct postgres_store *s, bool is_starting, char why[WHY_SIZE])
 {
-	int64_t until_ms = clock_now_ms() + patience_ms;
+	int64_t until_ms = clock_now_ms() + (is_starting ? OWN_MS : PATIENCE_MS / 2);
 	struct holder holder = {0};
 	int rc;
 
 	s->writer[QUEUE_STATE].may_open = true;
-	while ((rc = try_lock(s, &holder, why)) == 0 && !holder.free && clock_now_ms() < until_ms)
+	while ((rc = try_lock(s, &holder, why)) == 0 && !holder.free && clock_now_ms() < until_ms) {
+		if (is_starting && s->node == 0 && (rc = end_silent_runs(s, why)) == -1)
+			break;
 		usleep(PAUSE_US);
+	}
 	s->writer[QUEUE_STATE].may_open = false;
 	if (rc == -1 || holder.free)
 		return rc == -1 ? LOCK_UNKNOWN : LOCK_TAKEN;
@@ -110,13 +149,35 @@ static void read_start(void *start, const PGresult *row)
 	s->journal.end = (struct journal_point){s->attempt, pg_int(row, 3)};
 }
 
+/*
+ * A run that has lost the lock may only be frozen, and its results writer holds no lock. So that
+ * writer checks the row of the table node when it connects, by the rule of postgres_reconnect(),
+ * and the run that has just changed the row ends its present session.
+ */
+static int fence_results(struct postgres_store *s, char why[WHY_SIZE])
+{
+	char found[ID_TEXT_SIZE];
+	const struct sql_value args[] = {sql_text(s->place.boot)};
+
+	s->results_check = mem_printf("SELECT is_there('%s') FROM node WHERE id = 0 AND NOT "
+				      "(coalesce(boot, " NO_BOOT ") = '%s' AND attempt <= %lld)",
+		s->place.boot, id_format(&s->found.boot, found), (long long)s->found.attempt);
+	s->writer[QUEUE_RESULTS].check = s->results_check;
+	return pg_query(&s->writer[QUEUE_STATE],
+		       "SELECT pg_terminate_backend(pid) FROM " SESSIONS " AS session "
+		       "WHERE run <> left($1, 8) AND application_name LIKE '% results writer'",
+		       args, NULL, NULL, why) == PG_DONE
+		       ? 0
+		       : -1;
+}
+
 int postgres_own(struct postgres_store *s, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 	struct start start = {.store = s};
 	const struct sql_value args[] = {sql_id(&s->boot), sql_int(s->node)};
 
-	if (lock(s, OWN_MS, why) != LOCK_TAKEN)
+	if (lock(s, true, why) != LOCK_TAKEN)
 		return -1;
 	if (s->node == 0 && (postgres_migrate(&s->opener, why) == -1 ||
 				    pg_run(session, OWN_ALONE, why) != PG_DONE))
@@ -129,11 +190,13 @@ int postgres_own(struct postgres_store *s, char why[WHY_SIZE])
 		    ", (SELECT n FROM counter WHERE name = 'event')",
 		    args, read_start, &start, why) != PG_DONE)
 		return -1;
-	if (!start.found || session->not_replicated)
+	if (!start.found || session->not_replicated) {
 		snprintf(why, WHY_SIZE,
 			start.found ? "the server has not waited for its standby"
 				    : "another coordinator has taken over");
-	return start.found && !session->not_replicated ? 0 : -1;
+		return -1;
+	}
+	return s->node == 0 ? fence_results(s, why) : 0;
 }
 
 struct settled {
@@ -158,7 +221,7 @@ int postgres_reconnect(struct postgres_store *s, struct journal_point *now, char
 	const struct sql_value args[] = {sql_id(&s->boot), sql_int(s->node), sql_id(&s->found.boot),
 		sql_int(s->found.attempt), sql_int(s->found.schema_steps)};
 
-	enum lock locked = lock(s, PATIENCE_MS / 2, why);
+	enum lock locked = lock(s, false, why);
 	if (locked == LOCK_OF_ANOTHER)
 		postgres_end_replaced();
 	if (locked != LOCK_TAKEN) {

@@ -209,6 +209,7 @@ void postgres_free(void *backend)
 	free(s->place.address);
 	free(s->place.boot);
 	free(s->place.check);
+	free(s->results_check);
 	for (size_t i = 0; i < ARRAY_LEN(s->reason); i++)
 		free(s->reason[i]);
 	postgres_forget_sources(s);

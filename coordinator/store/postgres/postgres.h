@@ -38,6 +38,7 @@ struct postgres_store {
 		int64_t attempt, schema_steps;
 	} found;
 	/* of the results writer */
+	char *results_check;           /* the `check` of its session, unless the place has one */
 	int64_t connection;            /* the connection in which hour, day and reason were read */
 	int64_t hour, hour_ends_at_ms; /* the partition for new results; 0: none yet */
 	int64_t day;                   /* the partition for new packs */

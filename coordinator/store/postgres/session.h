@@ -35,6 +35,7 @@ struct pg_session {
 	const struct pg_place *place;
 	const char *part;  /* "state writer": the server shows it with the connection */
 	const char *setup; /* the SQL with which a connection begins */
+	const char *check; /* like that of the place, for this session only */
 	/* whether a statement may open the session; the state writer's is opened together with its
 	 * lock only */
 	bool may_open;
