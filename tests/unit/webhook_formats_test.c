@@ -128,6 +128,20 @@ static void each_subject_has_one_group_key(void **state UNUSED)
 	}
 }
 
+/* On-call tools route by the common labels, although the message also ends the earlier ones. */
+static void a_group_has_the_present_labels(void **state UNUSED)
+{
+	static const char *const bodies[] = {MESSAGE("alert.changed", OWN WAS_REGIONAL),
+		MESSAGE("alert.closed", OWN WAS_REGIONAL), MESSAGE("alert.closed", WAS_REGIONAL)};
+
+	for (size_t i = 0; i < ARRAY_LEN(bodies); i++) {
+		assert_value(PROM, bodies[i], "alerts.0.labels.severity", "\"warning\"");
+		assert_value(PROM, bodies[i], "groupLabels", "{\"alertname\":\"down\"}");
+		assert_value(PROM, bodies[i], "commonLabels.alertname", "\"down\"");
+		assert_value(PROM, bodies[i], "commonLabels.severity", "\"critical\"");
+	}
+}
+
 /* ---- a request of one's own */
 
 /* The text TEMPLATE at PLACE. */
@@ -343,6 +357,7 @@ int main(void)
 		cmocka_unit_test(each_format_is_that_of_its_documents),
 		cmocka_unit_test(a_fingerprint_is_that_of_the_labels),
 		cmocka_unit_test(each_subject_has_one_group_key),
+		cmocka_unit_test(a_group_has_the_present_labels),
 		cmocka_unit_test(what_is_filled_in_stays_inside),
 		cmocka_unit_test(the_manuals_body_for_goalert_closes_its_alert),
 		cmocka_unit_test(what_is_filled_in_has_a_limit),

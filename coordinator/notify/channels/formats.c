@@ -86,21 +86,6 @@ static bool complete_alert(json_t *alert)
 	return lasts;
 }
 
-/* The members NAME that all ALERTS have with the same value. */
-static json_t *common_to(const json_t *alerts, const char *name)
-{
-	json_t *out = json_copy(json_object_get(json_array_get(alerts, 0), name)), *value;
-	const char *key;
-	void *next;
-	for (size_t i = 1; i < json_array_size(alerts); i++) {
-		const json_t *other = json_object_get(json_array_get(alerts, i), name);
-		json_object_foreach_safe (out, next, key, value)
-			if (!json_equal(value, json_object_get(other, key)))
-				json_object_del(out, key);
-	}
-	return out;
-}
-
 /*
  * A receiver may keep one incident for each group, and resolve it with any of its alerts. So the
  * key is unique, and does not depend on labels, which can change. The incident of an alert that
@@ -127,14 +112,20 @@ static json_t *make_alertmanager(const char *id UNUSED, const struct notificatio
 	}
 	json_array_foreach (alerts, i, alert)
 		firing |= complete_alert(alert);
-	const char *kind = value_text(json_array_get(alerts, 0), "labels.alertname", "");
-	char *key = group_key_of(notification, kind);
-	json_t *out = json_pack("{s:s, s:s, s:i, s:s, s:s, s:{s:s}, s:o, s:o, s:s, s:O}", "version",
+	/*
+	 * The last entry is the alert as it is now, and the others only end its earlier labels.
+	 * Receivers route by the common labels, so those must not be limited to what has stayed.
+	 */
+	json_t *present = json_array_get(alerts, json_array_size(alerts) - 1);
+	char *key = group_key_of(
+		notification, value_text(json_array_get(alerts, 0), "labels.alertname", ""));
+	json_t *out = json_pack("{s:s, s:s, s:i, s:s, s:s, s:{s:s}, s:O, s:O, s:s, s:O}", "version",
 		"4", "groupKey", key, "truncatedAlerts", 0, "status",
 		firing ? "firing" : "resolved", "receiver", "quorate", "groupLabels", "alertname",
-		kind, "commonLabels", common_to(alerts, "labels"), "commonAnnotations",
-		common_to(alerts, "annotations"), "externalURL",
-		value_text(json_array_get(alerts, 0), "generatorURL", ""), "alerts", alerts);
+		value_text(present, "labels.alertname", ""), "commonLabels",
+		json_object_get(present, "labels"), "commonAnnotations",
+		json_object_get(present, "annotations"), "externalURL",
+		value_text(present, "generatorURL", ""), "alerts", alerts);
 	json_decref(alerts);
 	free(key);
 	return out;
