@@ -229,6 +229,16 @@ static json_t *episode_json(const struct episode *e)
 		(json_int_t)e->works_wall_ms, "resumed_wall_ms", (json_int_t)e->resumed_wall_ms);
 }
 
+static json_t *critical_phase_json(const struct critical_phase *p)
+{
+	if (!p->is_open && !p->is_paused && p->skipped_ms == 0)
+		return NULL;
+	return json_pack("{s:b, s:b, s:I, s:I, s:I, s:I}", "open", p->is_open, "paused",
+		p->is_paused, "counted_ms", (json_int_t)p->counted_ms, "skipped_ms",
+		(json_int_t)p->skipped_ms, "calm_ms", (json_int_t)p->calm_ms, "below_wall_ms",
+		(json_int_t)p->below_wall_ms);
+}
+
 json_t *history_organization_recipients(const struct planner_history *h)
 {
 	json_t *list = NULL;
@@ -251,7 +261,7 @@ json_t *history_encode(const struct planner_history *h)
 		json_array_append_new(recipients, stored_recipient(&h->recipients[i]));
 	for (size_t i = 0; i < h->n_clocks; i++)
 		json_array_append_new(clocks, clock_json(&h->clocks[i]));
-	return json_pack("{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o, s:o}",
+	return json_pack("{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o, s:o}",
 		"state", alert_state_names[h->state], "run_wall_ms", (json_int_t)h->run_wall_ms,
 		"stopped_wall_ms", (json_int_t)h->stopped_wall_ms, "reminded_wall_ms",
 		(json_int_t)h->reminded_wall_ms, "quiet_wall_ms",
@@ -259,7 +269,8 @@ json_t *history_encode(const struct planner_history *h)
 		cover_json(&h->acknowledged), "followed", cover_json(&h->followed), "withheld",
 		h->withheld ? json_true() : NULL, "withheld_lapse",
 		h->withheld_lapse ? json_true() : NULL, "episode", episode_json(&h->episode),
-		"recipients", recipients, "clocks", clocks);
+		"critical_phase", critical_phase_json(&h->critical), "recipients", recipients,
+		"clocks", clocks);
 }
 
 /* The stored forms are compared, so that a new field cannot be forgotten here. */
@@ -293,6 +304,16 @@ static struct episode decode_episode(const json_t *object)
 		.calm_ms = read_integer(object, "calm_ms"),
 		.works_wall_ms = read_integer(object, "works_wall_ms"),
 		.resumed_wall_ms = read_integer(object, "resumed_wall_ms")};
+}
+
+static struct critical_phase decode_critical_phase(const json_t *object)
+{
+	return (struct critical_phase){.is_open = read_flag(object, "open"),
+		.is_paused = read_flag(object, "paused"),
+		.counted_ms = read_integer(object, "counted_ms"),
+		.skipped_ms = read_integer(object, "skipped_ms"),
+		.calm_ms = read_integer(object, "calm_ms"),
+		.below_wall_ms = read_integer(object, "below_wall_ms")};
 }
 
 static void add_recipients(struct planner_history *h, const json_t *list)
@@ -333,6 +354,7 @@ struct planner_history *history_decode(const json_t *stored)
 		.acknowledged = decode_cover(json_object_get(stored, "acknowledged")),
 		.followed = decode_cover(json_object_get(stored, "followed")),
 		.episode = decode_episode(json_object_get(stored, "episode")),
+		.critical = decode_critical_phase(json_object_get(stored, "critical_phase")),
 		.withheld = read_flag(stored, "withheld"),
 		.withheld_lapse = read_flag(stored, "withheld_lapse"),
 		.clocks = mem_array(json_array_size(clocks) + 1, sizeof(*h.clocks)),

@@ -156,6 +156,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_NOTIFIED, "ended_wall_ms", SINCE_ANY},
 	{STORE_NOTIFIED, "graver", SINCE_ANY},
 	{STORE_NOTIFIED, "episode", SINCE_ANY},
+	{STORE_NOTIFIED, "critical_phase", SINCE_ANY}, /* 0.9 counts the time as a warning */
 	{STORE_NOTIFIED, "withheld_lapse", SINCE_ANY},
 	{STORE_NOTIFIED, "recipients.address", SINCE_ANY},
 	{STORE_NOTIFIED, "recipients.joined", SINCE_ANY},

@@ -302,6 +302,138 @@ static void no_step_is_overtaken(void **state UNUSED)
 			"2570 cho opening!");
 }
 
+/* ---- thresholds */
+
+static void begin_threshold(struct stage *s, const struct planner_step *steps, size_t n)
+{
+	begin(s, steps, n);
+	s->alert.kind = ALERT_SLOW;
+	s->alert.severity = SEVERITY_WARNING;
+	s->alert.outage = (struct outage){WATCHED};
+}
+
+/* The alert gets SEVERITY at SECOND. A rise is worse only if no incident is open. */
+static void change_at(struct stage *s, int second, enum severity severity)
+{
+	run_until(s, second);
+	s->alert.state = s->history.state;
+	s->alert.was_critical = s->alert.severity == SEVERITY_CRITICAL;
+	s->alert.got_worse = severity > s->alert.severity;
+	s->alert.has_news = s->alert.only_resumed = true;
+	s->alert.severity = severity;
+	run(s);
+	s->alert.state = s->history.state;
+}
+
+static const struct planner_step chat_and_ana[] = {{0, TO(CHAT, ANA)}};
+
+/* The second in which ANA got her first message; 0: she has none. */
+static int ana_paged_s(const struct stage *s)
+{
+	for (const struct planner_recipient *one = s->recipients;
+		one < s->recipients + s->history.n_recipients; one++)
+		if (one->target == &s->targets[ANA] && planner_is_woken(one))
+			return (int)((one->wakes_wall_ms - ZERO_WALL_MS) / 1000);
+	return 0;
+}
+
+static void only_critical_time_counts_for_the_wait(void **state UNUSED)
+{
+	enum {
+		WARNING = 1U << SEVERITY_WARNING,
+		CRITICAL = 1U << SEVERITY_CRITICAL,
+		SLOW = 1U << ALERT_SLOW
+	};
+	// clang-format off
+	static const struct row {
+		int paged_s;
+		int turns_s[6]; /* it becomes critical and a warning in turn */
+		unsigned route_severities, route_kinds, ana_kinds;
+		bool uninformed;
+	} rows[] = {
+		{.paged_s = 1120, {1000}},
+		{.paged_s = 0, {1000, 1119}},
+		{.paged_s = 1210, {1000, 1090, 1180}},
+		{.paged_s = 1359, {1000, 1090, 1329}},
+		{.paged_s = 1450, {1000, 1090, 1330}},
+		{.paged_s = 1210, {1000, 1090, 1180}, .route_severities = CRITICAL},
+		{.paged_s = 1120, {1000}, .route_severities = CRITICAL, .route_kinds = SLOW},
+		{.paged_s = 1120, {1000}, .route_severities = CRITICAL, .ana_kinds = SLOW},
+		{.paged_s = 1120, {1000}, .route_severities = CRITICAL, .uninformed = true},
+		/* These name the warning, which began at -20. */
+		{.paged_s = 100, {50}, .route_severities = WARNING | CRITICAL},
+		{.paged_s = 100, {50}, .route_kinds = SLOW},
+		{.paged_s = 100, {50}, .ana_kinds = SLOW},
+	};
+	// clang-format on
+	for (const struct row *row = rows; row < rows + ARRAY_LEN(rows); row++) {
+		struct stage s;
+		begin_threshold(&s, row->uninformed ? only_ana : chat_and_ana, 1);
+		s.route.severities = row->route_severities;
+		s.route.kinds = row->route_kinds;
+		s.targets[ANA].named_kinds = row->ana_kinds;
+		for (int i = 0; row->turns_s[i] != 0; i++)
+			change_at(
+				&s, row->turns_s[i], i % 2 ? SEVERITY_WARNING : SEVERITY_CRITICAL);
+		run_until(&s, 1500);
+		if (ana_paged_s(&s) != row->paged_s || (!row->paged_s && strstr(s.log, "ana")))
+			fail_msg("row %d: %s", (int)(row - rows), s.log);
+	}
+}
+
+static void a_damped_spike_pages_only_if_it_returns(void **state UNUSED)
+{
+	struct stage s;
+
+	begin_threshold(&s, only_ana, 1);
+	s.route.severities = 1U << SEVERITY_CRITICAL;
+	change_at(&s, 1000, SEVERITY_CRITICAL);
+	run_until(&s, 1030);
+	s.alert.outage.overstated = 1U << ALERT_SLOW;
+	run_until(&s, 1500);
+	assert_false(s.result.reaches_nobody);
+	s.alert.outage.overstated = 0;
+	run_until(&s, 1600);
+	assert_sent(&s, "1000 hook opening, 1500 ana opening!");
+}
+
+static void a_dip_repeats_no_step(void **state UNUSED)
+{
+	const struct planner_step steps[] = {{0, TO(ANA)}, {MINUTE_MS, TO(BEN, HOOK)}};
+	struct stage s;
+
+	begin_threshold(&s, steps, 2);
+	s.alert.severity = SEVERITY_CRITICAL;
+	run_until(&s, 200);
+	assert_int_equal(recipient(&s, BEN)->wakes_wall_ms, ZERO_WALL_MS + 160 * SECOND_MS);
+	s.log[0] = '\0';
+	change_at(&s, 200, SEVERITY_WARNING);
+	change_at(&s, 400, SEVERITY_CRITICAL);
+	run_until(&s, 900);
+	assert_sent(&s, "200 hook update, 400 hook update");
+}
+
+/* The route's wake_after of one minute would end the incident two minutes after the fall. */
+static void an_early_acknowledgement_ends_as_an_incident_would(void **state UNUSED)
+{
+	for (int is_upgraded = 0; is_upgraded < 2; is_upgraded++)
+		for (int is_over = 0; is_over < 2; is_over++) {
+			struct stage s;
+			int rise_s = 1100 + (is_upgraded ? 241 : 120) - !is_over * 2;
+			begin_threshold(&s, chat_and_ana, 1);
+			s.route.wake = (struct planner_wake){true, MINUTE_MS};
+			change_at(&s, 1000, SEVERITY_CRITICAL);
+			run_until(&s, 1030);
+			s.alert.state = ALERT_ACKNOWLEDGED;
+			change_at(&s, 1100, SEVERITY_WARNING);
+			if (is_upgraded) /* only the default is known while no route can wake */
+				s.history.critical = (struct critical_phase){0};
+			change_at(&s, rise_s, SEVERITY_CRITICAL);
+			run_until(&s, 2000);
+			assert_int_equal(ana_paged_s(&s), is_over ? rise_s + 60 : 0);
+		}
+}
+
 static void turning_wake_after_on_delays_no_escalation(void **state UNUSED)
 {
 	const struct planner_step steps[] = {
@@ -457,6 +589,10 @@ int main(void)
 		cmocka_unit_test(a_late_page_needs_a_late_check),
 		cmocka_unit_test(an_escalation_needs_a_check_too),
 		cmocka_unit_test(no_step_is_overtaken),
+		cmocka_unit_test(only_critical_time_counts_for_the_wait),
+		cmocka_unit_test(a_damped_spike_pages_only_if_it_returns),
+		cmocka_unit_test(a_dip_repeats_no_step),
+		cmocka_unit_test(an_early_acknowledgement_ends_as_an_incident_would),
 		cmocka_unit_test(turning_wake_after_on_delays_no_escalation),
 		cmocka_unit_test(passing_on_reaches_somebody_else),
 		cmocka_unit_test(an_unreachable_step_is_over),

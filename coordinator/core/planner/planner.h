@@ -29,7 +29,8 @@
  * 3. An acknowledgement covers the kind and the severity that it was given for, and lower
  *    severities. It lapses when the alert gets worse, but applies again if the alert returns to
  *    what it covered while law 7 still withholds that change. It ceases to cover a critical
- *    threshold when its incident ends (law 13).
+ *    threshold when its incident ends (law 13), or would have ended if it had paged
+ *    (critical_phase.h).
  * 4. Each route has a clock, which starts at 0 when the route begins to match, and is discarded
  *    when it ceases to. A route is known by its name. Clocks stand still while the alert is not
  *    active, and a step of the wall clock backwards takes no time. A step other than the first one
@@ -81,6 +82,7 @@
 #ifndef QUORATE_CORE_PLANNER_H
 #define QUORATE_CORE_PLANNER_H
 
+#include "coordinator/core/planner/critical_phase.h"
 #include "coordinator/core/planner/due.h"
 #include "coordinator/core/planner/episode.h"
 #include "coordinator/core/outage.h"
@@ -321,9 +323,10 @@ struct planner_history {
 	struct planner_cover acknowledged;
 	/* The kind and severity up to which the alert stays idle because of its causes (law 5). */
 	struct planner_cover followed;
-	struct episode episode; /* the incident (law 13) */
-	bool withheld;          /* law 7: an event was not sent */
-	bool withheld_lapse;    /* that event has ended an acknowledgement */
+	struct episode episode;         /* the incident (law 13) */
+	struct critical_phase critical; /* of a threshold (laws 3 and 10) */
+	bool withheld;                  /* law 7: an event was not sent */
+	bool withheld_lapse;            /* that event has ended an acknowledgement */
 };
 
 /* ---- a run */

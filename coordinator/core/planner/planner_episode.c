@@ -11,8 +11,7 @@
 static bool is_failing(const struct planner_alert *alert)
 {
 	if (waking_is_threshold_alert(alert))
-		return alert->severity == SEVERITY_CRITICAL &&
-		       !(alert->outage.overstated & 1U << alert->kind);
+		return is_beyond_critical(alert);
 	/* An outage that loses its votes has not improved. */
 	return alert->outage.is_failing ||
 	       (alert->blind && !alert->outage.has_votes && alert->outage.is_watched);

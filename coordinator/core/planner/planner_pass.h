@@ -31,6 +31,7 @@ struct planner_pass {
 	bool withholds_waking;
 	/* The channel that passes the alert on to the next step (law 11); NULL: none. */
 	const struct planner_target *escalated_by;
+	bool phase_ended;       /* the critical phase of a threshold has ended in this run */
 	bool has_only_joined;   /* all its pages so far were part of another alert's (law 12) */
 	bool has_substitute;    /* another alert reports it on some channel (law 6) */
 	bool only_first_steps;  /* law 5: only first steps are carried out */
@@ -131,6 +132,13 @@ static inline bool is_redundant_for(
 	       outage_makes_redundant(&r->alert->outage, r->alert->kind, r->alert->severity);
 }
 
+/* Whether the votes, and not only damping, make the threshold ALERT critical. */
+static inline bool is_beyond_critical(const struct planner_alert *alert)
+{
+	return alert->severity == SEVERITY_CRITICAL &&
+	       !(alert->outage.overstated & 1U << alert->kind);
+}
+
 /* The current time for the escalation clocks: now, or when they were stopped. */
 static inline int64_t clocks_now_wall_ms(const struct planner_pass *r)
 {
@@ -183,6 +191,11 @@ bool planner_episode_withholds_update(
  * wake them.
  */
 void planner_end_episode(struct planner_pass *r);
+
+/* ---- planner_threshold.c */
+void planner_update_critical_phase(struct planner_pass *r);
+/* Call after planner_visit_all(), since the routes that match determine the hold-down time. */
+void planner_begin_critical_phase(struct planner_pass *r);
 
 /* ---- planner_routes.c */
 /* Plans the messages of the unrouted channels, and of all routes that match. */

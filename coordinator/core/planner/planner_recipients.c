@@ -7,6 +7,12 @@
 
 #include <string.h>
 
+/*
+ * A page that awaits_critical_value() is postponed by this time in each run. It stays planned,
+ * since the alert may have no other recipient, and a rise of the value causes a run at once.
+ */
+#define OVERSTATED_DELAY_MS MINUTE_MS
+
 const struct planner_target *planner_find_channel(
 	const struct planner_routing *routing, const char *name)
 {
@@ -177,6 +183,26 @@ static int64_t resumed_wait_end(const struct planner_pass *r, const struct wakin
 	return r->history->resumed_wall_ms + wake->after_ms;
 }
 
+static bool has_its_page(const struct planner_pass *r, const struct planner_target *channel)
+{
+	const struct planner_recipient *recipient =
+		r->marks[channel - r->routing->targets].recipient;
+
+	return recipient && !recipient->unwoken;
+}
+
+/*
+ * Whether the first page through PATH waits until the value is critical again. Damping keeps an
+ * alert critical for minutes after a spike, which must not page by itself.
+ */
+static bool awaits_critical_value(const struct planner_pass *r, const struct waking_path *path)
+{
+	if (path->has_woken || path->has_joined || has_its_page(r, path->channel))
+		return false;
+	return r->may_notify && waking_requires_critical(r->alert, path) &&
+	       !is_beyond_critical(r->alert);
+}
+
 /*
  * Whether CHANNEL is paged early, together with another alert (law 12). If somebody who was paged
  * in this way passes the alert on, the next person need not wait either.
@@ -204,6 +230,8 @@ static struct step_visit schedule_page(
 		.has_woken = has_woken && !r->has_only_joined,
 		.has_joined = has_woken && r->has_only_joined,
 		.episode = &r->history->episode,
+		/* A dip must not move a page that was sent, or its step would be repeated. */
+		.skipped_ms = has_its_page(r, channel) ? 0 : r->history->critical.skipped_ms,
 		.informs_nobody = r->informs_nobody[channel->foreign]};
 	int64_t earliest_wall_ms =
 		channel->reach >= REACH_BOTH && !planner_episode_delays_page(r, channel)
@@ -228,6 +256,9 @@ static struct step_visit schedule_page(
 			visit.at_wall_ms <= r->now_wall_ms + JOIN_AHEAD_MS)
 			visit.at_wall_ms = r->now_wall_ms;
 	}
+	if (earliest_wall_ms != 0 && earliest_wall_ms <= r->now_wall_ms &&
+		awaits_critical_value(r, &path))
+		earliest_wall_ms = r->now_wall_ms + OVERSTATED_DELAY_MS;
 	/* A step that law 11 has brought forward is due at once. */
 	if ((!path.has_woken || visit.clock->ahead_ms == 0) &&
 		awaits_recheck(r, channel, &visit, earliest_wall_ms))

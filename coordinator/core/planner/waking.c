@@ -78,6 +78,15 @@ static bool is_explicitly_selected(
 	       waking_selects_legacy_reason(alert, path->route);
 }
 
+bool waking_requires_critical(const struct planner_alert *alert, const struct waking_path *path)
+{
+	unsigned severities = path->route ? path->route->severities : 0;
+	bool matches_warning = severities == 0 || severities & 1U << SEVERITY_WARNING;
+
+	return waking_is_threshold_alert(alert) && alert->severity == SEVERITY_CRITICAL &&
+	       !(matches_warning && is_explicitly_selected(alert, SEVERITY_WARNING, path));
+}
+
 /* Whether the outage clock determines when ALERT pages. */
 static bool uses_outage_clock(const struct planner_alert *alert)
 {
@@ -136,6 +145,8 @@ static int64_t page_due_wall_ms(
 		return is_explicitly_selected(alert, SEVERITY_WARNING, path)
 			       ? began_wall_ms + after_ms
 			       : WAKING_NEVER;
+	if (waking_requires_critical(alert, path))
+		return began_wall_ms + path->skipped_ms + after_ms;
 	if (is_explicitly_selected(alert, alert->severity, path) &&
 		!(alert->blind && alert->severity == SEVERITY_CRITICAL))
 		return began_wall_ms + after_ms;

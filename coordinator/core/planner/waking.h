@@ -43,6 +43,7 @@ struct waking_path {
 	const struct planner_route *route; /* NULL: the channel is unrouted */
 	const struct planner_target *channel;
 	const struct episode *episode; /* of the alert; NULL: it has had none */
+	int64_t skipped_ms;            /* of the alert's critical phase (critical_phase.h) */
 	bool has_woken;                /* the route has woken somebody already */
 	bool has_joined;     /* it has done so only together with another alert (law 12) */
 	bool informs_nobody; /* no recipient of the alert can be informed */
@@ -60,6 +61,8 @@ int64_t waking_earliest_wall_ms(const struct planner_alert *alert, const struct 
 int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_path *path);
 /* Whether ALERT is about a number that each check measures anew. */
 bool waking_is_threshold_alert(const struct planner_alert *alert);
+/* Whether ALERT is a critical threshold, and PATH does not name its warning. */
+bool waking_requires_critical(const struct planner_alert *alert, const struct waking_path *path);
 /* Whether a page that is due at WALL_MS still needs a recheck (recheck.h). */
 bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms);
 /* Whether ALERT is an SLO alert that pages through PATH only while an outage continues. */
