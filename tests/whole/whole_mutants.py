@@ -71,6 +71,12 @@ MUTANTS = {
     "each_long_relapse_wakes": ("once", "coordinator/core/planner/episode.c", "!e->was_total &&", ""),
     "muted_outage_counts": ("muted", CLOCK, "c->is_muted && !is_muted", "false"),
     "crash_loop_ends_at_once": ("over", "coordinator/core/planner/episode.c", "e.calm_ms = wait_ms;", "e.calm_ms = 0;"),
+    # Thresholds.
+    "warning_time_counts": ("brief", "coordinator/core/planner/waking.c", " + path->skipped_ms", ""),
+    "restart_counts_warning_time": ("brief", "coordinator/alerts/history.c", 'read_integer(object, "skipped_ms")', "0"),
+    "damped_spike_pages": ("brief", RECIPIENTS, "!is_beyond_critical(r->alert)", "false"),
+    "dip_restarts_wait": ("total", "coordinator/core/planner/critical_phase.c", "age_ms - p->counted_ms", "age_ms"),
+    "early_acknowledgement_stays": ("total", PLANNER, "r->phase_ended &&", "false &&"),
 }
 # A pair, or a file with a history. Random histories have to find the other mutants.
 SCRIPTS = {
@@ -114,6 +120,11 @@ SCRIPTS = {
     "each_long_relapse_wakes": WAKING + "crash_loop_with_long_outages",
     "muted_outage_counts": WAKING + "brief_outage_after_muted_deploy",
     "crash_loop_ends_at_once": WAKING + "crash_loop_of_server_becomes_outage",
+    "warning_time_counts": WAKING + "spike_during_warning",
+    "restart_counts_warning_time": WAKING + "spike_after_restart",
+    "damped_spike_pages": WAKING + "damped_spike_during_warning",
+    "dip_restarts_wait": WAKING + "threshold_wavers",
+    "early_acknowledgement_stays": WAKING + "threshold_after_early_acknowledgement",
 }
 
 

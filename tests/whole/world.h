@@ -22,6 +22,7 @@
 #define DIGEST_S         60
 #define REGIONAL_DELAY_S 900
 #define UNBROKEN_S       600 /* after which an unsteady failure has become worse */
+#define WAVE_S           90  /* each half of a response time that alternates between two levels */
 #define FORECAST_ROUND_S 600
 /* Values of the options. */
 #define WAKE_AFTER_S      120

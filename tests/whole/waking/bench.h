@@ -37,10 +37,13 @@ struct target {
 	bool is_confirmed; /* a seat has had two successful votes in a row since the last failure */
 	int recovered_at_s; /* it worked, and that was confirmed */
 	int crawling_s, crawled_at_s, below_critical_s;
+	int relieved_at_s; /* it had been below the threshold long enough to end an incident */
+	/* It has been critical for at least WAVE_S and a warning for at most as long, in turn. */
+	int wavering_s, wave_s;
 	bool is_unsteady; /* the last failure began less than wake_after behind another one */
 	bool is_covered;  /* the present failure is acknowledged in quorate */
 	/* What it may believe. */
-	int may_fail_at_s, may_fail_from_s, may_be_slow_s, may_be_slow_at_s;
+	int may_fail_at_s, may_fail_from_s, may_crawl_s, may_crawl_at_s;
 	int may_be_down_at_s, may_be_down_from_s; /* until votes can confirm a recovery */
 	int partly_at_s;                          /* only some seats failed */
 	int level, falls;                         /* of the response time */
@@ -145,6 +148,8 @@ struct seats {
 
 struct seats targets_count(const struct world *w, const enum finding *findings);
 unsigned targets_traits(const struct world *w, const enum finding *findings);
+/* The longest time for which a value has to stay below the critical threshold to end an incident. */
+int targets_threshold_hold_s(const struct bench *b, const struct target *t);
 void targets_init(struct target *t);
 void targets_follow(struct bench *b, int monitor);
 

@@ -178,6 +178,40 @@ static void add_wavering(struct drawing *d)
 	}
 }
 
+/* A slow site has spikes, is critical half of the time, or is acknowledged before its page. */
+static void add_slow_period(struct drawing *d)
+{
+	int wait_s = d->wake_after_s, shape = below(d, 3), spike_s = 10 + below(d, wait_s - 10);
+
+	serve(d, EXTENT_ALL, FINDS_SLOW);
+	pass(d, wait_s, bound_s(d, LAW_TOTAL));
+	for (int left = shape == 0 ? 1 + below(d, 3) : 0; left > 0; left--) {
+		serve(d, EXTENT_ALL, FINDS_CRAWLING);
+		pass(d, spike_s, spike_s);
+		serve(d, EXTENT_ALL, FINDS_SLOW);
+		pass(d, 2 * wait_s, 2 * bound_s(d, LAW_TOTAL));
+	}
+	for (int left = shape == 1 ? 4 : 0; left > 0; left--) {
+		serve(d, EXTENT_ALL, FINDS_CRAWLING);
+		pass(d, WAVE_S, WAVE_S);
+		serve(d, EXTENT_ALL, FINDS_SLOW);
+		pass(d, WAVE_S, WAVE_S);
+	}
+	if (shape == 2) {
+		serve(d, EXTENT_ALL, FINDS_CRAWLING);
+		pass(d, MIN(d->interval_s, wait_s - 10), wait_s);
+		add(d, DO_ACK, d->monitor, 0);
+		serve(d, EXTENT_ALL, FINDS_SLOW);
+		pass(d, 0, wait_s);
+		if (below(d, 2) == 0)
+			add_interruption(d);
+		pass(d, 2 * bound_s(d, LAW_TOTAL), 2 * bound_s(d, LAW_TOTAL) + 60);
+		serve(d, EXTENT_ALL, FINDS_CRAWLING);
+		pass(d, bound_s(d, LAW_TOTAL) + 10, bound_s(d, LAW_TOTAL) + 60);
+	}
+	serve(d, EXTENT_ALL, FINDS_UP);
+}
+
 /* A ban, broken paths or an outage. It may last into the next scene. */
 static void add_lasting_failure(struct drawing *d)
 {
@@ -298,5 +332,8 @@ void guarantees_draw(struct history *h, uint64_t seed)
 	for (int left = below(&d, 4); left > 0; left--)
 		add_scene(&d, pasts[below(&d, ARRAY_LEN(pasts))]);
 	add_scene(&d, endings[seed % ARRAY_LEN(endings)]);
+	/* tests/compare has other histories for these seeds, so its recordings do not depend on this. */
+	if (seed % 4 == 0)
+		add_scene(&d, add_slow_period);
 	pass(&d, 0, PICK(&d, 200, 200, 1200));
 }

@@ -5,6 +5,9 @@
 #include <sys/param.h>
 
 #define SHARED_S 900
+/* A wavering threshold pages within this time, if wake_after is at most the default. */
+#define WAVERING_S 600
+#define WAVERING_WAIT_S 120
 
 static bool is_outage(const struct world *w, const enum finding *findings, enum law law)
 {
@@ -122,19 +125,26 @@ static void demand_repetition(struct bench *b, struct concern *c)
 			"no reminder repeats the page");
 }
 
-/* A threshold has no guarantee beside an outage, which overshadows it. An acknowledgement covers it until an incident ends. */
+/*
+ * An outage suspends a threshold, whose wait then begins again. An acknowledgement covers it until
+ * it is over.
+ */
 static void demand_threshold(struct bench *b, const struct concern *c)
 {
 	const struct target *t = &b->target[c->monitor];
+	int free_s = MIN(c->ready_s, b->now_s - t->may_be_down_at_s);
 
-	if (t->crawling_s == 0 || c->is_woken || !can_wake(b, c) || t->may_fail_at_s != LONG_AGO ||
-		t->acknowledged_at_s > c->told_at_s ||
+	if (c->is_woken || !can_wake(b, c) ||
+		t->acknowledged_at_s > MAX(c->told_at_s, t->relieved_at_s) ||
 		(c->receiver == PAGER && b->world.with[WITH_ONLY_DOWN]))
 		return;
 	bench_require(b, c, c->was_told ? LAW_AGAIN : LAW_TOTAL,
-		MIN(t->crawling_s, c->ready_s) <=
-			guarantees_bound_s(&b->world, c->monitor, LAW_TOTAL),
+		MIN(t->crawling_s, free_s) <= guarantees_bound_s(&b->world, c->monitor, LAW_TOTAL),
 		"a critical threshold wakes nobody");
+	if (bench_wait_s(b) <= WAVERING_WAIT_S && bench_interval_s(b) <= INTERVAL_S)
+		bench_require(b, c, LAW_TOTAL,
+			MIN(MIN(t->wavering_s, free_s), b->now_s - MAX(c->told_at_s, t->acknowledged_at_s)) <= WAVERING_S,
+			"a threshold that is critical for half of the time wakes nobody");
 }
 
 void debts_each_second(struct bench *b, struct concern *c)

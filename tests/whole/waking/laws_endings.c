@@ -11,8 +11,7 @@ static int hold_s(const struct bench *b, const struct concern *c, bool surely)
 	const struct target *t = &b->target[c->monitor];
 
 	if (c->problem == PROBLEM_THRESHOLD)
-		return MAX(2 * bench_wait_s(b),
-			!surely && t->falls >= 3 ? MAX(DAMPED_S, 3 * bench_interval_s(b)) : 0);
+		return surely ? 2 * bench_wait_s(b) : targets_threshold_hold_s(b, t);
 	if (surely)
 		return t->is_unsteady && t->failed_at_s - t->may_fail_from_s < UNBROKEN_S
 			       ? bench_wait_s(b)

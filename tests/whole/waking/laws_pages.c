@@ -100,8 +100,8 @@ void pages_judge(struct bench *b, const struct concern *c, bool is_reminder)
 	if (c->problem == PROBLEM_OUTAGE)
 		judge_outage(b, c);
 	else
-		bench_require(b, c, LAW_BRIEF, t->may_be_slow_s >= bench_wait_s(b),
-			"a threshold wakes after %d s", t->may_be_slow_s);
+		bench_require(b, c, LAW_BRIEF, t->may_crawl_s >= bench_wait_s(b),
+			"a threshold wakes after %d s", t->may_crawl_s);
 	bench_require(b, c, c->is_resolved_by_hand ? LAW_UNASSUMING : LAW_ONCE,
 		!c->is_woken || c->is_vague || c->is_half_replaced || may_be_worse(b, c) ||
 			endings_may_be_merged(b, c),

@@ -139,7 +139,7 @@ static int claim_of(const struct bench *b, const struct concern *c)
 {
 	const struct target *t = &b->target[c->monitor];
 	int lasted_s = c->problem == PROBLEM_OUTAGE ? t->unmuted.until_s - t->unmuted.from_s
-						    : t->may_be_slow_s;
+						    : t->may_crawl_s;
 
 	return (lasted_s >= bench_wait_s(b)) + (!c->is_woken || c->is_vague) + !c->was_left_out +
 	       !t->is_covered + !bench_is_muted(b, c->monitor);

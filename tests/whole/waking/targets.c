@@ -2,6 +2,8 @@
 /* Follows what each site does, and what its checks show of that. */
 #include "tests/whole/waking/bench.h"
 
+#include <sys/param.h>
+
 #define ROUNDS_S                                                                                   \
 	5 /* for which a target has to work after a successful check, to pass the confirmation */
 
@@ -33,9 +35,14 @@ unsigned targets_traits(const struct world *w, const enum finding *findings)
 	       (s.failing == s.running || s.certain ? IS_UNDISPUTED : 0);
 }
 
+int targets_threshold_hold_s(const struct bench *b, const struct target *t)
+{
+	return MAX(2 * bench_wait_s(b), t->falls >= 3 ? MAX(DAMPED_S, 3 * bench_interval_s(b)) : 0);
+}
+
 void targets_init(struct target *t)
 {
-	t->failed_at_s = t->crawled_at_s = t->may_fail_at_s = t->may_be_slow_at_s = LONG_AGO;
+	t->failed_at_s = t->crawled_at_s = t->may_fail_at_s = t->may_crawl_at_s = LONG_AGO;
 	t->banned_at_s = t->partly_at_s = t->relapsed_at_s = t->no_ban_at_s = t->acknowledged_at_s =
 		LONG_AGO;
 	t->all_banned_at_s = t->partly_banned_at_s = LONG_AGO;
@@ -86,6 +93,8 @@ static void follow_certainties(
 		t->worked_at_s = b->now_s;
 	if (t->working_s >= TIMEOUT_S && t->is_confirmed)
 		t->recovered_at_s = b->now_s;
+	if (t->below_critical_s > targets_threshold_hold_s(b, t) + bench_interval_s(b) + CHECKS_S)
+		t->relieved_at_s = b->now_s;
 	if (t->crawling_s >= CONFIRM_S)
 		t->crawled_at_s = b->now_s;
 	t->is_covered &= real.failing == real.running && !(t->had & ~t->acknowledged);
@@ -123,14 +132,27 @@ static void follow_beliefs(struct bench *b, struct target *t, struct seats real,
 static void follow_slowness(
 	struct bench *b, struct target *t, struct seats real, struct seats found)
 {
-	int level = (real.slow > 0) + (real.crawling > 0), gap_s = b->now_s - t->may_be_slow_at_s;
+	int level = (real.slow > 0) + (real.crawling > 0), gap_s = b->now_s - t->may_crawl_at_s;
 
 	t->falls += level < t->level;
 	t->level = level;
-	if (real.slow + found.slow == 0)
+	if (real.crawling + found.crawling == 0)
 		return;
-	t->may_be_slow_s = gap_s > DAMPED_S + CHECKS_S ? 1 : t->may_be_slow_s + gap_s;
-	t->may_be_slow_at_s = b->now_s;
+	t->may_crawl_s =
+		gap_s > targets_threshold_hold_s(b, t) + CHECKS_S ? 1 : t->may_crawl_s + gap_s;
+	t->may_crawl_at_s = b->now_s;
+}
+
+/* Call this before follow_slowness(), which replaces the level of the last second. */
+static void follow_waves(const struct bench *b, struct target *t, struct seats real)
+{
+	bool is_critical = real.crawling > 0, turns = is_critical != (t->level == 2);
+	bool is_regular = is_critical || (turns ? t->wave_s >= WAVE_S : t->wave_s < WAVE_S);
+
+	t->wave_s = turns ? 1 : t->wave_s + 1;
+	t->wavering_s = counted(t->wavering_s,
+		is_regular && (is_critical || t->wavering_s > 0) && real.slow == real.running &&
+			(!is_critical || real.crawling == real.running) && b->quorum_at_s == b->now_s);
 }
 
 static void follow_traits(struct bench *b, int monitor, struct seats found)
@@ -188,6 +210,7 @@ void targets_follow(struct bench *b, int monitor)
 		     found = targets_count(&b->world, t->found);
 
 	follow_beliefs(b, t, real, found);
+	follow_waves(b, t, real);
 	follow_slowness(b, t, real, found);
 	follow_certainties(b, t, real, found);
 	follow_traits(b, monitor, found);
