@@ -5,9 +5,7 @@
 #include <sys/param.h>
 
 #define SHARED_S 900
-/* A wavering threshold pages within this time, if wake_after is at most the default. */
-#define WAVERING_S 600
-#define WAVERING_WAIT_S 120
+#define WAVERING_S 600 /* within which a wavering threshold pages */
 
 static bool is_outage(const struct world *w, const enum finding *findings, enum law law)
 {
@@ -141,10 +139,13 @@ static void demand_threshold(struct bench *b, const struct concern *c)
 	bench_require(b, c, c->was_told ? LAW_AGAIN : LAW_TOTAL,
 		MIN(t->crawling_s, free_s) <= guarantees_bound_s(&b->world, c->monitor, LAW_TOTAL),
 		"a critical threshold wakes nobody");
-	if (bench_wait_s(b) <= WAVERING_WAIT_S && bench_interval_s(b) <= INTERVAL_S)
-		bench_require(b, c, LAW_TOTAL,
-			MIN(MIN(t->wavering_s, free_s), b->now_s - MAX(c->told_at_s, t->acknowledged_at_s)) <= WAVERING_S,
-			"a threshold that is critical for half of the time wakes nobody");
+	if (bench_wait_s(b) > WAKE_AFTER_S || bench_interval_s(b) > INTERVAL_S)
+		return;
+	/* With a shorter wait, each dip can end the incident, and it takes damping to join the waves. */
+	int bound_s = WAVERING_S + (bench_wait_s(b) < WAKE_AFTER_S ? CHECKS_S : 0);
+	int unknown_s = b->now_s - MAX(c->told_at_s, t->acknowledged_at_s);
+	bench_require(b, c, LAW_TOTAL, MIN(MIN(t->wavering_s, free_s), unknown_s) <= bound_s,
+		"a threshold that is critical for half of the time wakes nobody");
 }
 
 void debts_each_second(struct bench *b, struct concern *c)
