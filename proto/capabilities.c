@@ -400,43 +400,89 @@ char *restriction_text(enum restriction restriction, const struct capabilities *
 	return out;
 }
 
-char *restriction_remedy(
-	enum restriction restriction, const struct monitor *m, char out[RESTRICTION_TEXT_SIZE])
+/* A list in probe.yml replaces the default or an earlier list, so a remedy never shows a whole
+ * one. */
+static void write_addition(char out[RESTRICTION_REMEDY_SIZE], const char *item, const char *list)
 {
-	char host[MONITOR_HOST_SIZE], interval[DURATION_TEXT_SIZE], methods[64];
+	tr_format(out, RESTRICTION_REMEDY_SIZE,
+		"add %.100s to the list '%s' in probe.yml, and reload the probe", item, list);
+}
+
+char *restriction_remedy_for_address(const char *address, char out[RESTRICTION_REMEDY_SIZE])
+{
+	char item[MONITOR_HOST_SIZE + 2];
+	snprintf(item, sizeof(item), "\"%.60s\"", address);
+	write_addition(out, item, "allow");
+	return out;
+}
+
+char *restriction_remedy(
+	enum restriction restriction, const struct monitor *m, char out[RESTRICTION_REMEDY_SIZE])
+{
+	char host[MONITOR_HOST_SIZE], item[RESTRICTION_TEXT_SIZE];
 	int port;
 	monitor_destination(m, host, &port);
 	switch (restriction) {
+	case RESTRICTION_NONE:
+		out[0] = '\0';
+		break;
 	case RESTRICTION_ORGANIZATION:
-		snprintf(out, RESTRICTION_TEXT_SIZE, "organizations: [%.64s]", organization_of(m));
+		write_addition(out, organization_of(m), "organizations");
+		break;
+	case RESTRICTION_AGE:
+	case RESTRICTION_SAME:
+		tr_format(out, RESTRICTION_REMEDY_SIZE, "upgrade the probe");
 		break;
 	case RESTRICTION_TYPE:
-		snprintf(out, RESTRICTION_TEXT_SIZE, "types: [%s]", check_kind_names[m->type]);
+		write_addition(out, check_kind_names[m->type], "types");
 		break;
 	case RESTRICTION_METHOD:
-		write_methods(m, methods, sizeof(methods));
-		snprintf(out, RESTRICTION_TEXT_SIZE, "methods: [%s]", methods);
+		write_methods(m, item, sizeof(item));
+		write_addition(out, item, "methods");
 		break;
 	case RESTRICTION_INTERVAL:
-		snprintf(out, RESTRICTION_TEXT_SIZE, "min_interval: %s",
-			duration_format(m->interval_ms, interval));
+		tr_format(out, RESTRICTION_REMEDY_SIZE,
+			"set 'min_interval: %s' in probe.yml, and reload the probe",
+			duration_format(m->interval_ms, item));
+		break;
+	case RESTRICTION_FAMILY:
+		tr_format(out, RESTRICTION_REMEDY_SIZE,
+			"give the probe's host an address and a route for this target, or choose other regions");
+		break;
+	case RESTRICTION_ICMP:
+		tr_format(out, RESTRICTION_REMEDY_SIZE,
+			"'sudo quorate-probe doctor' on the probe's host shows how to permit pings");
 		break;
 	case RESTRICTION_ADDRESS:
-		snprintf(out, RESTRICTION_TEXT_SIZE, "allow: [\"%.60s\"]", host);
-		break;
+		return restriction_remedy_for_address(host, out);
 	case RESTRICTION_PORT:
-		snprintf(out, RESTRICTION_TEXT_SIZE, "ports: [\"%d\"]", port);
+		snprintf(item, sizeof(item), "%d", port);
+		write_addition(out, item, "ports");
 		break;
 	case RESTRICTION_PROXY:
-		snprintf(out, RESTRICTION_TEXT_SIZE, "proxies: {%.40s: \"http://HOST:PORT\"}",
+		tr_format(out, RESTRICTION_REMEDY_SIZE,
+			"add '%.40s: http://HOST:PORT' to 'proxies' in probe.yml, and reload the probe",
 			m->request->proxy);
 		break;
 	case RESTRICTION_PROGRAM:
-		snprintf(out, RESTRICTION_TEXT_SIZE, "programs: [{name: %.64s, command: [...]}]",
-			m->target);
+		snprintf(item, sizeof(item), "{name: %.64s, command: [...]}", m->target);
+		write_addition(out, item, "programs");
 		break;
-	default:
-		out[0] = '\0';
+	case RESTRICTION_BROWSER:
+		tr_format(out, RESTRICTION_REMEDY_SIZE,
+			"install the package quorate-browser on the probe's host");
+		break;
 	}
 	return out;
+}
+
+bool monitor_targets_localhost(const struct monitor *m)
+{
+	char host[MONITOR_HOST_SIZE], name[URL_HOST_SIZE];
+	int port;
+	if (m->request->proxy)
+		return false;
+	monitor_destination(m, host, &port);
+	host_canonical(host, strlen(host), name);
+	return strcmp(name, "localhost") == 0;
 }

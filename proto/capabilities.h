@@ -70,10 +70,14 @@ char *restriction_text(enum restriction restriction, const struct capabilities *
 /* Like restriction_text(), in the current language (i18n.h), for error messages. */
 char *restriction_text_translated(enum restriction restriction, const struct capabilities *can,
 	const struct monitor *m, char out[RESTRICTION_TEXT_SIZE]);
-/* Writes the setting of the probe's configuration that would lift RESTRICTION for M: "allow:
- * [10.0.0.5]"; or "" if no setting can. Returns OUT. */
+/* Writes what lifts RESTRICTION for M, in the current language: "upgrade the probe". Returns OUT. */
+#define RESTRICTION_REMEDY_SIZE 256
 char *restriction_remedy(
-	enum restriction restriction, const struct monitor *m, char out[RESTRICTION_TEXT_SIZE]);
+	enum restriction restriction, const struct monitor *m, char out[RESTRICTION_REMEDY_SIZE]);
+/* The same for an ADDRESS that a probe may not contact. */
+char *restriction_remedy_for_address(const char *address, char out[RESTRICTION_REMEDY_SIZE]);
+/* Whether M connects to the name localhost, which capabilities_check() does not resolve. */
+bool monitor_targets_localhost(const struct monitor *m);
 
 /* Field validators (for struct strings): networks, HTTP methods, organizations. */
 int capabilities_check_allow(const void *value, const char **why);

@@ -3,6 +3,7 @@
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/apply_legacy.h"
+#include "cli/commands/first_verdict.h"
 #include "cli/commands/receivers.h"
 #include "proto/monitor/files.h"
 #include "proto/base/mem.h"
@@ -198,6 +199,20 @@ static int add_source(struct cli *cli, const struct args *args, json_t *body)
 	return 0;
 }
 
+static void note_new_channels(struct cli *cli, const json_t *objects)
+{
+	const json_t *first = NULL, *item;
+	size_t i, n = 0;
+
+	json_array_foreach (objects, i, item)
+		if (text_same(value_text(item, "type", NULL), "channel") &&
+			text_same(value_text(item, "kind", NULL), "create") && n++ == 0)
+			first = item;
+	if (first)
+		receivers_note_channel_test(cli, value_text(first, "organization", ""),
+			value_text(first, "name", ""), n);
+}
+
 static void print_notes(struct cli *cli, const json_t *answer, bool dry_run)
 {
 	json_t *item;
@@ -215,9 +230,32 @@ static void print_notes(struct cli *cli, const json_t *answer, bool dry_run)
 			receivers_note_on_call(cli, value_text(item, "organization", ""),
 				value_text(item, "name", ""));
 		if (!dry_run && text_same(value_text(item, "type", NULL), "status_page") &&
-			!text_same(value_text(item, "kind", NULL), "remove"))
-			status_page_warn_empty(cli, value_text(item, "name", ""));
+			!text_same(value_text(item, "kind", NULL), "remove") &&
+			!text_same(value_text(item, "kind", NULL), "unchanged"))
+			status_page_warn_empty(cli, item);
 	}
+	if (!dry_run)
+		note_new_channels(cli, value_at(answer, "objects"));
+}
+
+/* The results of the monitors are in the order of the request. Jobs and paused monitors have no
+ * first check. */
+static void warn_of_first_results(struct cli *cli, const json_t *body, const json_t *response)
+{
+	json_t *created = json_array(), *item;
+	size_t i;
+
+	json_array_foreach (value_at(response, "items"), i, item) {
+		const json_t *written = json_array_get(value_at(body, "monitors"), i);
+
+		if (text_same(value_text(item, "kind", NULL), "create") &&
+			!json_is_false(value_at(written, "enabled")) &&
+			!value_at(written, "heartbeat") &&
+			!text_same(value_text(written, "type", NULL), "heartbeat"))
+			json_array_append(created, item);
+	}
+	first_verdicts_warn(cli, created);
+	json_decref(created);
 }
 
 /* Removes from WHOLE the lists that BODY lacks and that RESPONSE rejects: an older coordinator has no such kind. */
@@ -262,6 +300,7 @@ static int send_body(
 	struct cli *cli, struct client *client, struct files *files, const json_t *body)
 {
 	bool dry_run = json_is_true(value_at(body, "dry_run")), partial = false;
+	bool waits = !args_has(cli->args, "no-wait");
 	json_t *answer = NULL;
 	int status = request(client, body, &answer, &partial), result = CLI_FAILED;
 
@@ -272,6 +311,8 @@ static int send_body(
 		else
 			print_plan(cli, answer, dry_run);
 		print_notes(cli, answer, dry_run);
+		if (waits && !dry_run)
+			warn_of_first_results(cli, body, answer);
 	} else if (status != -1) {
 		result = print_refusal(cli, client, files, status, answer, partial);
 	}
@@ -340,6 +381,7 @@ static const struct cli_option apply_options[] = {
 	{"file", 'f', "FILE",
 		"a file, or a directory of files; - is standard input; may be repeated"},
 	{"dry-run", 'n', NULL, "show what would change, and change nothing"},
+	{"no-wait", 0, NULL, "do not wait for the first results of new monitors"},
 	{"source", 0, "NAME", "the origin of these files, for example the name of a repository"},
 	{"prune", 0, NULL,
 		"remove objects that were applied with this --source and are not in the files any "
@@ -354,6 +396,9 @@ const struct command apply_commands[] = {
 		.details =
 			"All files together are one change: everything is applied, or nothing. Objects "
 			"that are not in the files stay, unless --prune is given.\n"
-			"Lines begin with + (created), ~ (updated), - (removed) or = (unchanged)."},
+			"Lines begin with + (created), ~ (updated), - (removed) or = (unchanged).\n\n"
+			"It then waits up to 5 seconds for the first results of at most 20 new monitors, and "
+			"warns of those that are down or cannot be checked. Warnings do not change the exit "
+			"status."},
 	{0},
 };

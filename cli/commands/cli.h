@@ -229,8 +229,9 @@ void cli_print_deliveries(struct cli *cli, const char *alert);
 /* Prints a note if ALERT reaches nobody, or does not escalate. */
 void cli_print_routing(struct cli *cli, const json_t *alert);
 
-/* Warns of components of the status page NAME that have no monitor. */
-void status_page_warn_empty(struct cli *cli, const char *name);
+/* Warns of the components without a monitor of the status page in RESULT of an apply. */
+void status_page_warn_empty(struct cli *cli, const json_t *result);
+
 /* ---- monitor_filter.c */
 // clang-format off
 #define MONITOR_FILTER \

@@ -68,8 +68,7 @@ static void print_refusals(struct cli *cli, const json_t *refusals)
 		const char *remedy = value_text(one, "remedy", "");
 		evidence_printf(cli, i == 0 ? "refused by" : "", "%s (%s) %s%s%s",
 			value_text(one, "probe", "?"), value_text(one, "region", "?"),
-			value_text(one, "why", "?"), remedy[0] ? "; its probe.yml would need " : "",
-			remedy);
+			value_text(one, "why", "?"), remedy[0] ? "; remedy: " : "", remedy);
 	}
 }
 

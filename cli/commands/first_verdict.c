@@ -3,6 +3,8 @@
 
 #include "cli/client/client.h"
 #include "proto/base/clock.h"
+#include "proto/base/member.h"
+#include "proto/base/plural.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "quorate/reason.h"
@@ -13,18 +15,23 @@
 #define WAIT_MS 15000 /* longer than the default timeout of a check */
 #define POLL_MS 250
 /* A script waits no longer than this for notices, however many monitors it has created. */
-#define BRIEF_WAIT_MS 1000
-#define BRIEF_POLL_MS 20
+#define BRIEF_WAIT_MS      1000
+#define BRIEF_POLL_MS      20
+#define APPLY_WAIT_MS      5000
+#define APPLY_POLL_MS      100
+#define APPLY_MONITORS_MAX 20
 
-/* Whether a probe that takes part has not reported yet. */
-static bool expects_votes(const json_t *explanation)
+/* Whether a probe that takes part has not reported yet. The probes in the list LOST (may be NULL)
+ * keep their seats, but are not going to. */
+static bool expects_votes(const json_t *explanation, const json_t *lost)
 {
 	const json_t *vote;
 	size_t i;
 
 	json_array_foreach (value_at(explanation, "votes"), i, vote)
 		if (text_same(value_text(vote, "fate", NULL), "absent") &&
-			!value_text(vote, "reason", NULL))
+			!value_text(vote, "reason", NULL) &&
+			!item_with(value_at(lost, "items"), "name", value_text(vote, "probe", "")))
 			return true;
 	return false;
 }
@@ -86,9 +93,31 @@ static bool is_forbidden(const json_t *explanation)
 	return json_array_size(votes) > 0;
 }
 
-/* Returns false if MONITOR has to be polled again, which is never the case with LAST. Sets
- * *FORBIDDEN if no probe may check it. */
-static bool poll_monitor(struct cli *cli, const json_t *monitor, bool last, bool *forbidden)
+/* Adds the remedy to the keys of REMEDIES if no probe may check the monitor of EXPLANATION. */
+static void note_forbidden(const json_t *explanation, json_t *remedies)
+{
+	if (is_forbidden(explanation))
+		json_object_set_new(remedies,
+			value_text(explanation, "address_remedy",
+				"add the address to 'allow' in probe.yml and reload the probe"),
+			json_true());
+}
+
+/* Takes REMEDIES. */
+static void warn_of_forbidden(struct cli *cli, json_t *remedies)
+{
+	const char *remedy;
+	json_t *unused;
+
+	json_object_foreach (remedies, remedy, unused)
+		cli_note(cli,
+			"quorate: warning: no probe may contact this target, so its monitor has no verdict; %s, or remove the monitor",
+			remedy);
+	json_decref(remedies);
+}
+
+/* Returns false if MONITOR has to be polled again, which is never the case with LAST. */
+static bool poll_monitor(struct cli *cli, const json_t *monitor, bool last, json_t *remedies)
 {
 	json_t *explanation =
 		cli_call(cli, NULL, "GET /monitors/%s/explain", value_text(monitor, "id", ""));
@@ -98,11 +127,11 @@ static bool poll_monitor(struct cli *cli, const json_t *monitor, bool last, bool
 		const char *decision = value_text(explanation, "decision", "undetermined");
 		bool decided = !text_same(decision, "undetermined");
 
-		done = decided || last || !expects_votes(explanation);
+		done = decided || last || !expects_votes(explanation, NULL);
 		if (done) {
 			print_verdict(cli, explanation, decided ? decision : "pending");
 			note_redirect(cli, explanation);
-			*forbidden |= is_forbidden(explanation);
+			note_forbidden(explanation, remedies);
 		}
 	}
 	json_decref(explanation);
@@ -112,8 +141,7 @@ static bool poll_monitor(struct cli *cli, const json_t *monitor, bool last, bool
 void first_verdicts_print(struct cli *cli, const json_t *monitors)
 {
 	int64_t until_ms = clock_now_ms() + WAIT_MS;
-	json_t *waiting = json_array(), *monitor;
-	bool forbidden = false;
+	json_t *waiting = json_array(), *remedies = json_object(), *monitor;
 	size_t i;
 
 	json_array_foreach (monitors, i, monitor)
@@ -124,76 +152,138 @@ void first_verdicts_print(struct cli *cli, const json_t *monitors)
 		nanosleep(&(struct timespec){.tv_nsec = POLL_MS * 1000000L}, NULL);
 		bool last = polls >= WAIT_MS / POLL_MS || clock_now_ms() >= until_ms;
 		for (i = 0; i < json_array_size(waiting);)
-			if (poll_monitor(cli, json_array_get(waiting, i), last, &forbidden))
+			if (poll_monitor(cli, json_array_get(waiting, i), last, remedies))
 				json_array_remove(waiting, i);
 			else
 				i++;
 	}
 	json_decref(waiting);
-	if (forbidden)
-		cli_note(cli,
-			"quorate: warning: no probe may contact this target, so its monitor has no verdict; add the address to "
-			"'allow' in probe.yml and reload the probe, or remove the monitor");
+	warn_of_forbidden(cli, remedies);
 }
 
-/* Whether a probe has reported, which is enough to see a redirect, or none is going to. The LOST
- * probes keep their seats. */
-static bool has_first_result(const json_t *explanation, const json_t *lost)
-{
-	const json_t *votes = value_at(explanation, "votes"), *vote, *probe;
-	size_t i, k, n_lost = 0;
+/* ---- for scripts */
 
-	json_array_foreach (votes, i, vote) {
-		if (text_same(value_text(vote, "fate", NULL), "counted"))
-			return true;
-		json_array_foreach (value_at(lost, "items"), k, probe)
-			n_lost += json_equal(value_at(probe, "name"), value_at(vote, "probe"));
-	}
-	return n_lost == json_array_size(votes) || !expects_votes(explanation);
-}
+struct first_results {
+	struct cli *cli;
+	json_t *waiting; /* objects with the "id" of a monitor */
+	json_t *lost;    /* the list of those probes */
+	json_t *remedies;
+	/* Prints what EXPLANATION shows, and returns true, unless the monitor needs more time. */
+	bool (*report)(struct first_results *f, const json_t *explanation);
+};
 
-/* Prints the notices of those in WAITING that have a result, and removes them. Returns false after
- * an error. */
-static bool poll_notices(struct cli *cli, json_t *waiting, const json_t *lost)
+/* Removes the monitors that are reported. Returns false after an error. */
+static bool poll_results(struct first_results *f)
 {
 	bool succeeded = true;
 
-	for (size_t i = 0; succeeded && i < json_array_size(waiting);) {
+	for (size_t i = 0; succeeded && i < json_array_size(f->waiting);) {
 		char *path = client_path("/api/v1/monitors/%s/explain",
-			value_text(json_array_get(waiting, i), "id", ""));
+			value_text(json_array_get(f->waiting, i), "id", ""));
 		json_t *explanation = NULL;
 
-		succeeded = client_request(cli->client, "GET", path, NULL, &explanation) == 200;
-		if (succeeded && has_first_result(explanation, lost)) {
-			note_redirect(cli, explanation);
-			json_array_remove(waiting, i);
-		} else {
+		succeeded = client_request(f->cli->client, "GET", path, NULL, &explanation) == 200;
+		if (succeeded && f->report(f, explanation))
+			json_array_remove(f->waiting, i);
+		else
 			i++;
-		}
 		json_decref(explanation);
 		free(path);
 	}
 	return succeeded;
 }
 
+static void await_results(struct first_results *f, int wait_ms, int poll_ms)
+{
+	int64_t until_ms = clock_now_ms() + wait_ms;
+
+	if (json_array_size(f->waiting) > 0)
+		(void)!client_request(
+			f->cli->client, "GET", "/api/v1/probes?standing=lost", NULL, &f->lost);
+	while (poll_results(f) && json_array_size(f->waiting) > 0 &&
+		clock_now_ms() + poll_ms < until_ms)
+		nanosleep(&(struct timespec){.tv_nsec = poll_ms * 1000000L}, NULL);
+	json_decref(f->lost);
+}
+
+/* One result is enough to see a redirect. */
+static bool report_redirect(struct first_results *f, const json_t *explanation)
+{
+	if (!item_with(value_at(explanation, "votes"), "fate", "counted") &&
+		expects_votes(explanation, f->lost))
+		return false;
+	note_redirect(f->cli, explanation);
+	return true;
+}
+
 void first_verdicts_note(struct cli *cli, const json_t *monitors)
 {
-	int64_t until_ms = clock_now_ms() + BRIEF_WAIT_MS;
-	json_t *waiting = json_array(), *monitor, *lost = NULL;
+	struct first_results f = {.cli = cli, .waiting = json_array(), .report = report_redirect};
+	json_t *monitor;
 	size_t i;
 
 	json_array_foreach (monitors, i, monitor)
 		if (!json_is_false(value_at(monitor, "enabled")) &&
 			text_same(value_text(monitor, "type", NULL), "http"))
-			json_array_append(waiting, monitor);
-	if (json_array_size(waiting) > 0)
-		(void)!client_request(
-			cli->client, "GET", "/api/v1/probes?standing=lost", NULL, &lost);
-	while (poll_notices(cli, waiting, lost) && json_array_size(waiting) > 0 &&
-		clock_now_ms() < until_ms)
-		nanosleep(&(struct timespec){.tv_nsec = BRIEF_POLL_MS * 1000000L}, NULL);
-	json_decref(lost);
-	json_decref(waiting);
+			json_array_append(f.waiting, monitor);
+	await_results(&f, BRIEF_WAIT_MS, BRIEF_POLL_MS);
+	json_decref(f.waiting);
+}
+
+/* The coordinator has warned of a monitor that has no probe at all. */
+static bool report_failure(struct first_results *f, const json_t *explanation)
+{
+	const char *decision = value_text(explanation, "decision", "undetermined"),
+		   *name = value_text(explanation, "monitor.name", "?");
+	const json_t *votes = value_at(explanation, "votes");
+	bool is_decided = !text_same(decision, "undetermined");
+
+	if (!is_decided && expects_votes(explanation, f->lost))
+		return false;
+	if (text_same(decision, "down") || (!is_decided && item_with(votes, "verdict", "down")))
+		cli_note(f->cli, "quorate: warning: %s: is down: %s", name,
+			detail_of(explanation, "down"));
+	else if (!is_decided && json_array_size(votes) > 0 && !item_with(votes, "verdict", "up"))
+		cli_note(f->cli, "quorate: warning: %s: cannot be checked: %s", name,
+			detail_of(explanation, decision));
+	note_redirect(f->cli, explanation);
+	note_forbidden(explanation, f->remedies);
+	return true;
+}
+
+static bool has_voting_probe(struct cli *cli)
+{
+	json_t *list = NULL;
+	bool found = client_request(cli->client, "GET", "/api/v1/probes?standing=voting", NULL,
+			     &list) != 200 ||
+		     json_array_size(value_at(list, "items")) > 0;
+
+	json_decref(list);
+	return found;
+}
+
+void first_verdicts_warn(struct cli *cli, const json_t *monitors)
+{
+	size_t n = json_array_size(monitors);
+
+	if (n == 0 || !has_voting_probe(cli))
+		return;
+	struct first_results f = {.cli = cli,
+		.waiting = json_array(),
+		.remedies = json_object(),
+		.report = report_failure};
+
+	(void)fflush(cli->out);
+	for (size_t i = 0; i < n && i < APPLY_MONITORS_MAX; i++)
+		json_array_append(f.waiting, json_array_get(monitors, i));
+	n -= json_array_size(f.waiting);
+	await_results(&f, APPLY_WAIT_MS, APPLY_POLL_MS);
+	n += json_array_size(f.waiting);
+	warn_of_forbidden(cli, f.remedies);
+	if (n > 0)
+		cli_note(cli, "quorate: note: %zu new %s no result yet; see 'quorate status'", n,
+			PLURAL(n, "monitor has", "monitors have"));
+	json_decref(f.waiting);
 }
 
 void first_verdict_warn_redirect(struct cli *cli, const json_t *explanation)

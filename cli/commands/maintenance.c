@@ -227,9 +227,9 @@ static void print_new_maintenance(struct cli *cli, const json_t *mt)
 		strcmp(when, "once") == 0 ? "" : ", and again ",
 		strncmp(when, "day", strlen("day")) == 0 ? "every " : "",
 		strcmp(when, "once") == 0 ? "" : when);
-	if (covers == 0)
+	if (covers == 0 && !value_at(mt, "warnings"))
 		cli_note(cli, "No monitor is covered yet.");
-	else
+	else if (covers > 0)
 		cli_note(cli,
 			"It covers %lld %s: checks continue, but no alert opens before it ends.",
 			(long long)covers, covers == 1 ? "monitor" : "monitors");

@@ -92,8 +92,10 @@ static int command_org_add(struct cli *cli, const struct args *args)
 		json_decref(body);
 		return CLI_USAGE;
 	}
-	return cli_confirm(cli, cli_call(cli, body, "POST /organizations"),
-		"Organization %s is registered.", args->operand[0]);
+	json_t *response = cli_call(cli, body, "POST /organizations");
+
+	cli_print_warnings(cli, args->operand[0], response);
+	return cli_confirm(cli, response, "Organization %s is registered.", args->operand[0]);
 }
 
 static int set_cb(struct cli *cli, json_t *organization, void *arg UNUSED)

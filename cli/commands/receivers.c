@@ -87,6 +87,16 @@ void receivers_note_on_call(struct cli *cli, const char *organization, const cha
 	free(name);
 }
 
+void receivers_note_channel_test(
+	struct cli *cli, const char *organization, const char *name, size_t n_channels)
+{
+	if (cli->json)
+		return;
+	cli_note(cli,
+		"quorate: note: only a message shows whether a channel delivers; send one%s with: quorate channel test %s/%s",
+		n_channels > 1 ? " through each new channel, beginning" : "", organization, name);
+}
+
 static void note_changed_rotas(struct cli *cli, const json_t *before, const json_t *after)
 {
 	const json_t *old = value_at(before, "rotas"), *rota;
@@ -109,27 +119,6 @@ json_t *receivers_list(const json_t *document, const char *noun)
 
 /* ---- one item */
 
-/*
- * The warnings of `quorate apply` about ROUTE, as a new object with "warnings". There are none if
- * the coordinator cannot apply routes; it reports any error when the route is stored.
- */
-static json_t *route_warnings(struct client *client, const json_t *document, const json_t *route)
-{
-	json_t *item = json_deep_copy(route), *response = NULL, *warnings = json_array(), *one;
-	json_t *body = json_pack("{s:b, s:[o]}", "dry_run", true, "routes", item);
-	size_t i;
-
-	json_object_set(item, "organization", json_object_get(document, "organization"));
-	(void)!client_request(client, "POST", "/api/v1/apply", body, &response);
-	json_array_foreach (
-		value_at(json_array_get(value_at(response, "objects"), 0), "warnings"), i, one)
-		if (!text_same(member_text(one, "path"), "source")) /* only an apply changes that */
-			json_array_append(warnings, one);
-	json_decref(body);
-	json_decref(response);
-	return json_pack("{s:o}", "warnings", warnings);
-}
-
 /* Adds ITEM to the list of the command's noun, or (ITEM NULL) removes the item that the operand
  * names. */
 static int change(struct cli *cli, const struct args *args, json_t *item)
@@ -137,7 +126,7 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 	const char *noun = cli->command->noun, *name = args->operand[0];
 	struct client *client = cli_client(cli);
 	json_t *document = client ? receivers_fetch(client, args_value(args, "org")) : NULL,
-	       *reply = NULL, *warnings = NULL;
+	       *reply = NULL;
 	json_t *before = json_deep_copy(document), *items = receivers_list(document, noun);
 	size_t i = find(items, name);
 	const char *done = !item ? "removed" : i < json_array_size(items) ? "replaced" : "added";
@@ -148,8 +137,6 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 		receivers_fail_missing(cli, document, name);
 		goto out;
 	}
-	if (item && strcmp(noun, "route") == 0)
-		warnings = route_warnings(client, document, item);
 	if (item)
 		receivers_put(items, item);
 	else
@@ -165,9 +152,10 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 	if (result == CLI_OK && !cli->json)
 		note_changed_rotas(cli, before, reply);
 	if (result == CLI_OK)
-		cli_print_warnings(cli, name, warnings);
+		cli_print_warnings(cli, name, reply);
+	if (result == CLI_OK && strcmp(noun, "channel") == 0 && strcmp(done, "added") == 0)
+		receivers_note_channel_test(cli, value_text(document, "organization", ""), name, 1);
 out:
-	json_decref(warnings);
 	json_decref(before);
 	json_decref(document);
 	json_decref(reply);

@@ -57,6 +57,7 @@ static int command_secret_set(struct cli *cli, const struct args *args)
 	if (!body)
 		return CLI_USAGE;
 	json_t *response = cli_call(cli, body, "PUT /secrets/%s", name);
+	cli_print_warnings(cli, name, response);
 	if (value_int(response, "monitors", 0) > 0)
 		return cli_confirm(cli, response,
 			"Secret %s has a new value; the probes that vote on its monitors (%s) get it now.",

@@ -90,8 +90,26 @@ static int print_next_steps(struct cli *cli)
 	return cli_finish(link);
 }
 
+static int open_network(struct cli *cli, const struct args *args)
+{
+	if (args_has(args, "address") || args_has(args, "region"))
+		return cli_usage(cli,
+			"--allow and --receiver-port change an existing installation; run setup with "
+			"--address and --region first, and then again with them");
+	(void)args_has(args, "yes"); /* it is accepted without customers, too */
+	int status = setup_allow_check(cli, args);
+
+	if (status == CLI_OK)
+		status = cli_check_unused(cli);
+	if (status == CLI_OK)
+		status = check_machine(cli);
+	return status == CLI_OK ? setup_allow(cli, args) : status;
+}
+
 static int command_setup(struct cli *cli, const struct args *args)
 {
+	if (args_has(args, "allow") || args_has(args, "receiver-port"))
+		return open_network(cli, args);
 	const char *address = args_value(args, "address"), *region = args_value(args, "region");
 	char *local = NULL;
 	int status = cli_check_unused(cli);
@@ -123,6 +141,11 @@ static const struct cli_option setup_options[] = {
 	{"address", 0, "HOST[:PORT]",
 		"where browsers and probes reach this machine; default: its IP address, port 7443"},
 	{"region", 0, "NAME", "the region of the local probe; default: local"},
+	{"allow", 0, "NETWORK",
+		"let the local probe and channels contact a private network or address; may be repeated"},
+	{"receiver-port", 0, "PORT",
+		"let channels contact a port other than 443, 465 and 587; may be repeated"},
+	{"yes", 'y', NULL, "confirm that --allow opens the network to customers, too"},
 	{0},
 };
 
@@ -130,13 +153,16 @@ const struct command setup_commands[] = {
 	{"setup", NULL, .options = setup_options, .run = command_setup,
 		.summary = "Configure the coordinator and a probe on this machine",
 		.details =
-			"  sudo quorate setup --address monitor.example.net --region tokyo\n\n"
+			"  sudo quorate setup --address monitor.example.net --region tokyo\n"
+			"  sudo quorate setup --allow 192.168.1.0/24 --receiver-port 8080\n\n"
 			"Writes the address into /etc/quorate/coordinator.yml, restarts the coordinator, "
 			"joins the local probe, and prints a login link for the dashboard. A new "
 			"installation also gets wake_after: 2m, and the time zone of this machine. A second run "
 			"changes nothing. After a change of the port, the former one stays open while "
 			"the probes move.\n\n"
 			"With the static programs, setup first installs their users and systemd units. "
-			"After an upgrade of the programs, it updates the units and restarts the services."},
+			"After an upgrade of the programs, it updates the units and restarts the services.\n\n"
+			"With --allow or --receiver-port, setup only adds them to probe.yml and coordinator.yml, "
+			"and reloads both programs. They then apply to every organization."},
 	{0},
 };

@@ -11,8 +11,10 @@
 
 extern const struct command setup_commands[];
 
-/* ---- setup_text.c: edits that keep the comments and the layout of coordinator.yml */
+/* ---- setup_text.c: edits that keep the comments and the layout of a configuration file */
 
+/* A new reference; NULL if TEXT is invalid. */
+json_t *setup_text_parse(const char *text);
 /* These return the new text, which the caller frees, or NULL if TEXT has a form that they cannot
  * edit safely. The result is verified to differ from TEXT in this one value. */
 char *setup_text_set_listen(const char *text, const char *listen);
@@ -22,6 +24,9 @@ char *setup_text_set_address(const char *text, const char *address);
 char *setup_text_set_former_ports(const char *text, const json_t *ports);
 /* Adds the key, which TEXT must not have. */
 char *setup_text_add_wake_after(const char *text, const char *duration);
+/* Adds ITEM to the list KEY of the top-level key SECTION, or of the document if that is NULL. */
+char *setup_text_add_item(
+	const char *text, const char *section, const char *key, const json_t *item);
 
 /* ---- setup_system.c */
 
@@ -76,5 +81,17 @@ bool setup_address_is_valid(const char *text);
 /* Makes the probe of this machine join and vote. REGION may be NULL. LOCAL is from
  * setup_coordinator(). A probe keeps its token unless the coordinator rejects it. */
 int setup_probe(struct cli *cli, const char *region, const char *local);
+/* The name of the probe of this machine, which the caller frees; NULL: it has not joined. */
+char *setup_probe_name(struct cli *cli);
+/* Tells the coordinator that setup has made it, and the NAME of its probe
+ * (coordinator/registry/remedies.h). */
+int setup_record_probe(struct cli *cli, const char *name);
+
+/* ---- setup_allow.c */
+
+/* Checks --allow and --receiver-port. */
+int setup_allow_check(struct cli *cli, const struct args *args);
+/* Adds them to the two configuration files, and reloads the programs. */
+int setup_allow(struct cli *cli, const struct args *args);
 
 #endif

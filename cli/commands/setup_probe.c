@@ -4,6 +4,7 @@
 
 #include "cli/commands/region.h"
 #include "proto/base/dump.h"
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/joinstring.h"
@@ -17,6 +18,7 @@
 #define DEFAULT_REGION "local"
 /* written by coordinator/backup/local_probe.c */
 #define RESTORED    "/etc/quorate/probe.restored"
+#define RECORD      "/etc/quorate/coordinator.yml.setup"
 #define POLL_MS     200
 #define POLLS_MAX   300
 #define POLLS_SHORT 25 /* until setup looks for the reason why the probe does not vote */
@@ -244,6 +246,16 @@ static int await_vote(struct cli *cli, const char *name)
 	return status;
 }
 
+int setup_record_probe(struct cli *cli, const char *name)
+{
+	char *line = mem_printf("%s\n", name), *old = file_read_text(RECORD, 0, strlen(line) + 1);
+	int status = text_same(old, line) ? CLI_OK : setup_write(cli, RECORD, line);
+
+	free(old);
+	free(line);
+	return status;
+}
+
 static int set_up(struct cli *cli, const struct local_probe *local, const char *region)
 {
 	const char *joined = value_text(local->state, "probe", NULL);
@@ -269,9 +281,32 @@ static int set_up(struct cli *cli, const struct local_probe *local, const char *
 	}
 	if (status == CLI_OK)
 		status = await_vote(cli, name);
+	if (status == CLI_OK)
+		status = setup_record_probe(cli, name);
 	json_decref(probe);
 	free(name);
 	return status;
+}
+
+static char *state_path_of(const json_t *conf)
+{
+	return mem_printf("%s/coordinator.json", value_text(conf, "state_dir", "/var/lib/" UNIT));
+}
+
+char *setup_probe_name(struct cli *cli)
+{
+	json_t *conf = setup_read(cli, "/etc/quorate/probe.yml");
+	char *path = state_path_of(conf);
+	json_t *state = conf ? setup_read(cli, path) : NULL;
+	char *name =
+		value_at(state, "probe") && is_ours(cli, state)
+			? mem_strdup(value_text(conf, "name", value_text(state, "probe", NULL)))
+			: NULL;
+
+	json_decref(state);
+	json_decref(conf);
+	free(path);
+	return name;
 }
 
 int setup_probe(struct cli *cli, const char *region, const char *local)
@@ -279,8 +314,7 @@ int setup_probe(struct cli *cli, const char *region, const char *local)
 	struct local_probe p = {
 		.conf = setup_read(cli, "/etc/quorate/probe.yml"), .address = local};
 
-	p.state_path = mem_printf(
-		"%s/coordinator.json", value_text(p.conf, "state_dir", "/var/lib/" UNIT));
+	p.state_path = state_path_of(p.conf);
 	p.state = p.conf ? setup_read(cli, p.state_path) : NULL;
 	p.restored = p.state ? setup_read(cli, RESTORED) : NULL;
 	p.is_orphan = json_equal(value_at(p.restored, "replaced_pin"), value_at(p.state, "pin"));

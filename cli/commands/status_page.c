@@ -196,33 +196,47 @@ static int read_options(struct cli *cli, const struct args *args, json_t *body)
 	return rc == 0 ? set_groups(cli, json_object_get(body, "components")) : -1;
 }
 
-/* Warns of components without a monitor, which usually means a typing error. */
-static void warn_of_empty_components(struct cli *cli, const json_t *page)
+/* A component without a monitor usually means a typing error. IS_EXPLAINED: the coordinator's
+ * warnings have named its cause. */
+static void warn_of_components(struct cli *cli, const json_t *page, bool is_explained)
 {
 	const json_t *component;
 	size_t i;
 
 	json_array_foreach (value_at(page, "components"), i, component) {
 		cli_note_others(cli, component);
-		if (value_int(component, "covers", 1) == 0)
+		if (value_int(component, "covers", 1) == 0 && !is_explained)
 			cli_note(cli,
 				"quorate: warning: '%s' has no monitor; the page shows it as not monitored",
 				value_text(component, "name", "?"));
 	}
 }
 
-void status_page_warn_empty(struct cli *cli, const char *name)
+static bool explains_components(const json_t *response)
 {
-	json_t *page = cli_call(cli, NULL, "GET /status-pages/%s", name);
+	const json_t *warning;
+	size_t i;
 
-	warn_of_empty_components(cli, page);
+	json_array_foreach (value_at(response, "warnings"), i, warning)
+		if (strncmp(value_text(warning, "path", ""), "components", strlen("components")) ==
+			0)
+			return true;
+	return false;
+}
+
+void status_page_warn_empty(struct cli *cli, const json_t *result)
+{
+	json_t *page = cli_call(cli, NULL, "GET /status-pages/%s", value_text(result, "name", ""));
+
+	warn_of_components(cli, page, explains_components(result));
 	json_decref(page);
 }
 
 static void print_page(struct cli *cli, const json_t *page)
 {
 	text_printf(cli->out, "%s\n", value_text(page, "url", "?"));
-	warn_of_empty_components(cli, page);
+	cli_print_warnings(cli, NULL, page);
+	warn_of_components(cli, page, explains_components(page));
 }
 
 static int command_status_page_add(struct cli *cli, const struct args *args)

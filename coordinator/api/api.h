@@ -54,15 +54,16 @@ struct api_request {
 	const char *client_text; /* for display: "192.0.2.1", "local", "gone" */
 	/* The API key; NULL on routes that need none. Valid only until the handler returns. */
 	const struct api_key *key;
-	int rights;                          /* of the key, also after it was removed */
-	const char *scope;                   /* of the key, see registry_sees() */
-	const char *by;                      /* name of the key */
-	const char *user;                    /* the single sign-on user; NULL: unknown */
-	const struct object_view *view;      /* of the route */
-	int variant;                         /* of the route */
-	int status;                          /* of success, as the route says */
-	void *private_data;                  /* the server's */
-	void *context;                       /* the handler's own while it keeps the request … */
+	int rights;                     /* of the key, also after it was removed */
+	const char *scope;              /* of the key, see registry_sees() */
+	const char *by;                 /* name of the key */
+	const char *user;               /* the single sign-on user; NULL: unknown */
+	const struct object_view *view; /* of the route */
+	int variant;                    /* of the route */
+	int status;                     /* of success, as the route says */
+	json_t *warnings;   /* {"warnings"} that were found before a commit; owned; may be NULL */
+	void *private_data; /* the server's */
+	void *context;      /* the handler's own while it keeps the request … */
 	void (*context_free)(void *context); /* … released with the request, also when the server
 						closes first; may be NULL */
 };

@@ -8,13 +8,12 @@
  */
 #include "coordinator/api/handlers.h"
 
-#include "coordinator/api/first_route.h"
 #include "coordinator/api/objects.h"
 #include "coordinator/api/omissions.h"
 #include "coordinator/api/status_pages.h"
+#include "coordinator/api/warnings/apply_review.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
-#include "coordinator/notify/channel.h"
 #include "coordinator/registry/apply.h"
 #include "coordinator/registry/emptied.h"
 #include "coordinator/registry/listings.h"
@@ -60,14 +59,7 @@ static json_t *item_json(struct registry *registry, const struct plan_item *item
 #define APPLY_ANSWER_MAX_BYTES (64 << 20)
 
 /* Objects that monitors refer to are staged before them, and those that refer to monitors afterwards. */
-enum phase {
-	PHASE_EARLY,
-	PHASE_MONITORS,
-	PHASE_LATE,
-	PHASE_EMPTIED,
-	PHASE_FIRST_ROUTE,
-	PHASE_SHOW
-};
+enum phase { PHASE_EARLY, PHASE_MONITORS, PHASE_LATE, PHASE_EMPTIED, PHASE_REVIEW, PHASE_SHOW };
 
 /* What the API is doing for one request. Each pass takes one object after the other. */
 struct apply {
@@ -89,8 +81,8 @@ struct apply {
 	struct problems problems;
 	struct planning *planning;
 	struct plan *plan;       /* the transaction owns it, if there is one */
-	struct emptied *emptied; /* this and the next one are NULL before their phases */
-	struct first_route *first_route;
+	struct emptied *emptied; /* NULL before its phase */
+	struct apply_review review;
 	json_t *browser_load; /* of the items that were shown; NULL before the first browser monitor */
 	size_t shown, cleared;
 	bool settled; /* the plan is what is done: from here on the inputs are not needed any more */
@@ -186,8 +178,7 @@ static void drop_plans(struct apply *a)
 {
 	if (a->emptied)
 		emptied_free(a->emptied);
-	if (a->first_route)
-		first_route_free(a->first_route);
+	apply_review_reset(&a->review);
 	if (a->planning)
 		registry_planning_free(a->planning);
 	if (a->objects)
@@ -199,7 +190,6 @@ static void drop_plans(struct apply *a)
 	json_decref(a->browser_load);
 	a->browser_load = NULL;
 	a->emptied = NULL;
-	a->first_route = NULL;
 	a->planning = NULL;
 	a->objects = NULL;
 	a->transaction = NULL;
@@ -212,6 +202,7 @@ static void request_free(void *arg)
 
 	task_stop(&a->task);
 	drop_plans(a);
+	review_free(a->review.review);
 	DL_DELETE(a->r->coordinator->applying, a);
 	json_decref(a->inputs);
 	buf_clear(&a->answer);
@@ -293,6 +284,7 @@ static void show_one(struct apply *a)
 	else if (check_traits(item->m.type)->needs_browser)
 		plan_browser(a, &item->m, shown);
 	emptied_warn(a->emptied, a->shown, shown);
+	review_warn_of_monitor(a->review.review, &item->m.id, shown);
 	char *text = json_text(shown, 0);
 	a->changes = a->changes || item->kind != PLAN_UNCHANGED;
 	if (buf_printf(&a->answer, "%s%s", a->shown > 0 ? "," : "", text) == -1)
@@ -397,13 +389,6 @@ static bool commit(struct apply *a)
 	return committed == 0;
 }
 
-static bool only_wakes(const json_t *channel)
-{
-	const struct channel_type *type = channel_type_written(channel);
-
-	return type && type->reach == REACH_WAKES;
-}
-
 /* Begins, or begins again because the registry has changed: the rules have to be checked against its new state. */
 static void begin(struct apply *a)
 {
@@ -427,7 +412,6 @@ static void begin(struct apply *a)
 	registry_set_author(registry, NULL);
 	a->objects = apply_new(registry, &(struct apply_request){.lists = a->r->body,
 						 .source = &a->source,
-						 .only_wakes = only_wakes,
 						 .rights = a->rights,
 						 .transaction = a->transaction});
 }
@@ -475,16 +459,6 @@ static bool find_emptied_step(struct apply *a)
 	return emptied_step(a->emptied);
 }
 
-static bool find_first_route_step(struct apply *a)
-{
-	if (a->problems.total || !a->objects)
-		return false;
-	if (!a->first_route)
-		a->first_route = first_route_new(
-			a->r->coordinator, a->transaction, apply_results(a->objects));
-	return first_route_step(a->first_route);
-}
-
 static bool show_step(struct apply *a)
 {
 	if (a->problems.total || a->shown == a->plan->n)
@@ -522,8 +496,10 @@ static bool phase_step(struct apply *a)
 		return false;
 	case PHASE_EMPTIED:
 		return in_transaction(a, find_emptied_step);
-	case PHASE_FIRST_ROUTE:
-		return find_first_route_step(a);
+	case PHASE_REVIEW:
+		return a->problems.total == 0 &&
+		       apply_review_step(&a->review, a->transaction, a->plan,
+			       a->objects ? apply_results(a->objects) : NULL);
 	case PHASE_SHOW:
 		return in_transaction(a, show_step);
 	}
@@ -549,7 +525,16 @@ static bool settle(struct apply *a)
 	return is_only_shown(a) || commit(a);
 }
 
-/* Returns false when the request is answered, or waits for the disk. */
+static bool apply_step(void *arg);
+
+static void resume(void *apply)
+{
+	struct apply *a = apply;
+
+	api_start_task(a->r, &a->task, apply_step, a);
+}
+
+/* Returns false when the request is answered, or waits for the disk or a name server. */
 static bool apply_step(void *arg)
 {
 	struct apply *a = arg;
@@ -570,6 +555,11 @@ static bool apply_step(void *arg)
 		return true;
 	if (a->phase == PHASE_SHOW)
 		return settle(a);
+	if (a->phase == PHASE_REVIEW && a->problems.total == 0) {
+		if (review_wait(a->review.review, resume, a))
+			return false;
+		review_finish(a->review.review, NULL);
+	}
 	a->phase++;
 	return true;
 }
@@ -636,10 +626,11 @@ static void handle_apply(struct api_request *r)
 	a->source = source;
 	a->source.scope = a->scope;
 	a->inputs = json_array();
+	a->review = (struct apply_review){.c = r->coordinator, .review = review_new(r)};
 	buf_init(&a->answer, APPLY_ANSWER_MAX_BYTES);
 	DL_APPEND(r->coordinator->applying, a);
 	begin(a);
-	api_start_task(r, &a->task, apply_step, a);
+	resume(a);
 }
 
 static void handle_export(struct api_request *r)

@@ -6,6 +6,7 @@
 #include "coordinator/api/objects.h"
 
 #include "coordinator/api/waking.h"
+#include "coordinator/api/warnings/review.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
@@ -98,21 +99,6 @@ json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool
 	return out;
 }
 
-/* A new monitor, like all monitors of a new installation, may precede its probes. */
-static void warn_of_empty_regions(
-	struct registry *registry, const struct monitor *m, struct problems *warnings)
-{
-	const struct probe *probe = registry_next_probe(registry, NULL);
-
-	if (!probe || m->revision <= 1 || !m->enabled || check_traits(m->type)->witnessed)
-		return;
-	while (probe && !registry_serves(registry, probe, m))
-		probe = registry_next_probe(registry, probe);
-	if (!probe)
-		problems_add(warnings, "regions",
-			"none of these regions has a probe for this monitor, so it is not checked");
-}
-
 void monitor_set_warnings(struct registry *registry, json_t *out, const struct monitor *m,
 	const json_t *in, bool is_new)
 {
@@ -120,7 +106,6 @@ void monitor_set_warnings(struct registry *registry, json_t *out, const struct m
 
 	zones_check_monitor(m, "", &warnings);
 	zones_warn_of_utc(registry, m, &warnings);
-	warn_of_empty_regions(registry, m, &warnings);
 	silence_warn_of_label(registry, m, &warnings);
 	monitor_warn(m, "", &warnings);
 	monitor_warn_of_check(m, "", &warnings);
@@ -264,7 +249,20 @@ static void handle_monitor_get(struct api_request *r)
 	api_reply_json(r, 200, out);
 }
 
-/* The context of R, if it has one, is an object with the warnings that needed the former monitor. */
+/* Finds the warnings that need the monitor OLD (may be NULL), which PLAN is about to replace. */
+static void review_plan(struct api_request *r, const struct plan *plan, const struct monitor *old)
+{
+	struct review *review = review_new(r);
+
+	r->warnings = json_object();
+	if (old)
+		emptied_warn_of_plan(r->coordinator->registry, plan, caller_scope(r), r->warnings);
+	if (plan->item[0].kind != PLAN_UNCHANGED)
+		review_add_monitor(review, old, &plan->item[0].m);
+	review_finish(review, r->warnings);
+	review_free(review);
+}
+
 static void reply_stored(
 	struct api_request *r, enum store_error error, const struct id *id, bool moved)
 {
@@ -286,9 +284,7 @@ static void reply_stored(
 	out = monitor_json(r->coordinator, found, false);
 	json_object_set_new(out, "rule", rule_of_monitor(r->coordinator->registry, &found->m));
 	set_warnings_of_request(r, out, &found->m);
-	if (json_object_get(r->context, "warnings"))
-		json_array_extend(member_or_add(out, "warnings", json_array),
-			json_object_get(r->context, "warnings"));
+	json_add_warnings_of(out, r->warnings);
 	if (moved && tenures_former_id(found, &former))
 		listings_warn(r->coordinator->registry, &former, "organization", out);
 	api_reply_json(r, r->status, out);
@@ -359,6 +355,7 @@ static void handle_monitors_create(struct api_request *r)
 		reply_invalid(r, &problems);
 		return;
 	}
+	review_plan(r, plan, NULL);
 	if (registry_commit(r->coordinator->registry, plan, stored_cb, r) == -1)
 		reply_collision(r);
 }
@@ -402,8 +399,7 @@ static void handle_monitor_put(struct api_request *r)
 		stored_cb(r, STORE_OK, &id);
 		return;
 	}
-	api_keep_json(r, json_object());
-	emptied_warn_of_plan(r->coordinator->registry, plan, caller_scope(r), r->context);
+	review_plan(r, plan, &found->m);
 	if (registry_commit(r->coordinator->registry, plan,
 		    is_move(plan, found) ? moved_cb : stored_cb, r) == -1)
 		reply_collision(r);
@@ -419,7 +415,8 @@ static void handle_monitor_dry_run(struct api_request *r)
 		return;
 	out = json_pack("{s:o}", "changes", monitor_changes(&found->m, &plan->item[0].m));
 	set_warnings_of_request(r, out, &plan->item[0].m);
-	emptied_warn_of_plan(r->coordinator->registry, plan, caller_scope(r), out);
+	review_plan(r, plan, &found->m);
+	json_add_warnings_of(out, r->warnings);
 	if (is_move(plan, found))
 		listings_warn(r->coordinator->registry, &found->m.id, "organization", out);
 	registry_plan_free(plan);

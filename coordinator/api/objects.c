@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/objects.h"
 
+#include "coordinator/api/warnings/review.h"
 #include "coordinator/registry/customer_guard.h"
+#include "coordinator/registry/empty_selectors.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
@@ -133,8 +135,11 @@ json_t *object_json(struct api_request *r, const void *object, bool listed)
 
 static void reply_object(struct api_request *r, int status, const void *object)
 {
+	json_t *out = object_json(r, object, false);
+
+	json_add_warnings_of(out, r->warnings);
 	object_set_etag(r, r->view->type, object);
-	api_reply_json(r, status, object_json(r, object, false));
+	api_reply_json(r, status, out);
 }
 
 static json_t *list_item(struct listing *l, const struct id *id)
@@ -195,6 +200,20 @@ void object_stored_cb(void *request, enum store_error error, const struct id *id
 		reply_object(r, r->status, object);
 }
 
+static void note_warnings(struct api_request *r, const struct staged *staged)
+{
+	json_t *changes = staged->old ? staged_changes(staged) : NULL;
+	bool is_same = changes && json_array_size(changes) == 0;
+
+	json_decref(changes);
+	if (is_same)
+		return;
+	json_decref(r->warnings);
+	r->warnings = json_object();
+	empty_selectors_warn(r->coordinator->registry, staged->type, staged->now, r->warnings);
+	review_warn_of_installation(r->coordinator, staged, r->warnings);
+}
+
 void object_put(struct api_request *r, const struct put *put, registry_done_fn done)
 {
 	const struct actor actor = api_actor(r);
@@ -216,6 +235,7 @@ void object_put(struct api_request *r, const struct put *put, registry_done_fn d
 	if (transaction_check(t, &problems) == -1) {
 		reply_invalid(r, &problems);
 	} else if (!replaces || object_check_if_match(r, put->type, staged->old)) {
+		note_warnings(r, staged);
 		ensure(transaction_commit(t, done, r) == 0);
 		return;
 	}

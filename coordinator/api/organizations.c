@@ -307,7 +307,7 @@ static void handle_organization_delete(struct api_request *r)
 	}
 }
 
-static const struct object_view view = {.type = &organization_type};
+static const struct object_view view = {.type = &organization_type, .computed = {"warnings"}};
 
 // clang-format off
 static const struct route routes[] = {

@@ -10,6 +10,7 @@
 #include "coordinator/api/person_names.h"
 #include "coordinator/api/routed_monitor.h"
 #include "coordinator/api/unreached.h"
+#include "coordinator/api/warnings/review.h"
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/consequences.h"
@@ -66,12 +67,22 @@ static void decode_checked(struct registry *registry, const char *organization, 
 	out->zone = registry_time_zone(registry, organization);
 }
 
+static void reply_reviewed(
+	struct api_request *r, const struct receivers *old, const struct receivers *now)
+{
+	struct review *review = review_new(r);
+
+	if (now)
+		review_add_receivers(review, old, now);
+	review_reply(r, review, 200, show(r, now, r->params[0]));
+}
+
 /* Answers with what the organization would have; the body of the request was checked. */
 static void reply_dry(struct api_request *r)
 {
 	struct receivers rc;
 	decode_checked(r->coordinator->registry, r->params[0], r->body, &rc);
-	api_reply_json(r, 200, show(r, &rc, r->params[0]));
+	reply_reviewed(r, registry_receivers(r->coordinator->registry, r->params[0]), &rc);
 	schema_clear(&receivers_schema, &rc);
 }
 
@@ -102,27 +113,37 @@ static bool is_own(struct api_request *r)
 	return false;
 }
 
-static void reply_receivers(struct api_request *r)
+static void handle_receivers_get(struct api_request *r)
 {
+	if (!is_own(r))
+		return;
 	const struct receivers *rc = registry_receivers(r->coordinator->registry, r->params[0]);
 
 	object_set_etag(r, &receivers_type, rc);
 	api_reply_json(r, 200, show(r, rc, r->params[0]));
 }
 
-static void handle_receivers_get(struct api_request *r)
+static void free_former(void *receivers)
 {
-	if (is_own(r))
-		reply_receivers(r);
+	object_free(&receivers_type, receivers);
 }
 
+/* The context of the request is the former version, if there was one. */
 static void stored_cb(void *arg, enum store_error error, const struct id *id UNUSED)
 {
 	struct api_request *r = arg;
-	if (error == STORE_OK)
-		reply_receivers(r);
-	else
+	struct registry *registry = r->coordinator->registry;
+	const struct receivers *rc = registry_receivers(registry, r->params[0]);
+	struct receivers *old = r->context;
+
+	if (error != STORE_OK) {
 		reply_store_error(r);
+		return;
+	}
+	if (old)
+		old->zone = registry_time_zone(registry, r->params[0]);
+	object_set_etag(r, &receivers_type, rc);
+	reply_reviewed(r, old, rc);
 }
 
 static void handle_receivers_put(struct api_request *r)
@@ -141,6 +162,9 @@ static void handle_receivers_put(struct api_request *r)
 	const struct put put = {
 		.type = &receivers_type, .in = r->body, .name = r->params[0], .dry_run = dry_run};
 	const struct actor actor = api_actor(r);
+	const struct receivers *old = registry_receivers(registry, r->params[0]);
+	if (old && !dry_run)
+		api_keep(r, object_copy(&receivers_type, old), free_former);
 	if (!dry_run)
 		object_put(r, &put, stored_cb);
 	else if (registry_put(registry, &actor, &put, &problems, NULL, NULL) == -1)

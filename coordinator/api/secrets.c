@@ -6,6 +6,7 @@
  */
 #include "coordinator/api/objects.h"
 
+#include "coordinator/api/warnings/review.h"
 #include "coordinator/registry/leftovers.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/mem.h"
@@ -121,11 +122,15 @@ static void set_cb(void *arg, enum store_error error, const struct id *id UNUSED
 		error == STORE_OK ? registry_secret(registry, r->context) : NULL;
 
 	object_set_etag(r, &secret_type, secret);
-	if (secret)
-		api_reply_json(
-			r, secret->revision == 1 ? 201 : 200, secret_json_whole(registry, secret));
-	else
+	if (!secret) {
 		reply_store_error(r);
+		return;
+	}
+	struct review *review = review_new(r);
+
+	review_add_secret(review, secret);
+	review_reply(
+		r, review, secret->revision == 1 ? 201 : 200, secret_json_whole(registry, secret));
 }
 
 static bool have_same_value(const struct secret *a, const struct secret *b)

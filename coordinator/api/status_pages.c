@@ -326,7 +326,8 @@ static void handle_status_address(struct api_request *r)
 		serve_visitor(r);
 }
 
-const struct object_view status_page_view = {.type = &status_page_type, .to_json = page_json};
+const struct object_view status_page_view = {
+	.type = &status_page_type, .to_json = page_json, .computed = {"warnings"}};
 
 // clang-format off
 static const struct route routes[] = {

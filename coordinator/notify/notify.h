@@ -86,6 +86,8 @@ void notify_check_channels(struct registry *registry, const json_t *channels, st
 struct receivers;
 void notify_check_receivers(
 	struct registry *registry, const struct receivers *receivers, struct problems *p);
+/* Whether CHANNEL, as an organization writes it, refers to the secret NAME of that organization. */
+bool notify_channel_uses_secret(const json_t *channel, const char *name);
 /* Adds an error for a channel that would become unusable if the secret NAME had VALUE. */
 void notify_check_secret(
 	struct registry *registry, const char *name, const char *value, struct problems *p);

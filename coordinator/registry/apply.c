@@ -4,6 +4,7 @@
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/empty_selectors.h"
 #include "coordinator/registry/listings.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/objectives.h"
@@ -117,6 +118,8 @@ json_t *apply_add_object_result(struct applying *a, const struct object_type *ty
 	result = apply_add_result(a, type->noun, kind, object_owner(type, object), title, changes);
 	if (c && (kind == PLAN_CREATE || kind == PLAN_UPDATE))
 		coverage_report(a->registry, c, result);
+	if (kind == PLAN_CREATE || kind == PLAN_UPDATE)
+		empty_selectors_warn(a->registry, type, object, result);
 	if (kind != PLAN_REMOVE)
 		listings_warn_of_former(a->registry, type, object, result);
 	transaction_leave(a->request.transaction);

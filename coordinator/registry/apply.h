@@ -19,7 +19,6 @@ struct apply_request {
 	const struct plan_source *source;
 	enum role rights; /* of the author */
 	struct transaction *transaction;
-	only_wakes_fn only_wakes; /* for a warning; may be NULL */
 };
 
 struct applying;

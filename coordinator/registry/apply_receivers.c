@@ -359,66 +359,6 @@ static void warn_of_rename(
 	json_add_warning(result, "formerly", json_string(text));
 }
 
-struct selected {
-	const struct alert_route *route;
-	const char *owner;
-	bool any;
-};
-
-static void note_selected(void *arg, const struct monitor *m)
-{
-	struct selected *s = arg;
-
-	s->any = s->any || route_selects(s->route, s->owner, m->organization);
-}
-
-/* A misspelled service is valid, but its route never notifies anybody. */
-static void warn_of_services(struct merge *m, const struct alert_route *route, json_t *result)
-{
-	bool is_providers = route->organizations.n > 0;
-	char message[512];
-
-	transaction_enter(m->a->request.transaction);
-	for (size_t i = 0; i < route->services.n; i++) {
-		const struct coverage c = {
-			.organization = is_providers ? NULL : (char *)(uintptr_t)m->organization,
-			.services = {&route->services.item[i], 1}};
-		struct selected selected = {.route = route, .owner = m->organization};
-
-		(void)coverage_each_staged(m->a->registry, &c, note_selected, &selected);
-		if (selected.any)
-			continue;
-		if (is_providers)
-			tr_format(message, sizeof(message),
-				"no monitor of its organizations has the service '%s'",
-				route->services.item[i]);
-		else
-			tr_format(message, sizeof(message),
-				"no monitor of organization '%s' has the service '%s'",
-				m->organization, route->services.item[i]);
-		json_add_warning(result, "services", json_string(message));
-	}
-	transaction_leave(m->a->request.transaction);
-}
-
-static void warn_of_route(struct merge *m, const char *name, json_t *result)
-{
-	only_wakes_fn only_wakes = m->a->request.only_wakes;
-
-	for (size_t i = 0; m->staged && i < m->staged->routes.n; i++) {
-		const struct alert_route *route =
-			(const struct alert_route *)m->staged->routes.item + i;
-		if (!text_same(route->name, name))
-			continue;
-		if (route_is_within(route, m->a->request.source->scope))
-			warn_of_services(m, route, result);
-		if (only_wakes && route_informs_nobody(route, m->staged, only_wakes))
-			json_add_warning(result, "to",
-				json_string(tr(
-					"this route can only wake, so it does not report that a customer has muted or closed an alert; add a chat or an email address")));
-	}
-}
-
 /* NOW is the document as it will be stored. Returns whether the item NAME changes. */
 static bool report_item(struct merge *m, const struct receivers_list *list, const char *name,
 	const json_t *old, const json_t *now, bool is_written)
@@ -437,8 +377,6 @@ static bool report_item(struct merge *m, const struct receivers_list *list, cons
 		if (kind == PLAN_REMOVE && strcmp(list->name, "rotas") == 0)
 			warn_of_overrides(m, name, result);
 		warn_of_rename(m, list, name, result);
-		if (strcmp(list->name, "routes") == 0)
-			warn_of_route(m, name, result);
 	}
 	json_decref(was);
 	json_decref(is);

@@ -6,6 +6,7 @@
  */
 #include "coordinator/registry/internal.h"
 
+#include "coordinator/registry/remedies.h"
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -151,25 +152,31 @@ static const char *field_of(enum restriction restriction)
 }
 
 struct restrictions {
-	char text[240], remedy[RESTRICTION_TEXT_SIZE];
-	int n;
+	char text[240], remedy[RESTRICTION_REMEDY_SIZE];
+	int n, n_named;
 	enum restriction restriction; /* the first one's */
 };
 
-static void add_restriction(struct restrictions *all, const struct probe *probe,
+/* The remedy ends the message, so it takes its room from the list of probes. */
+static void add_restriction(struct registry *r, struct restrictions *all, const struct probe *probe,
 	const struct monitor *m, enum restriction restriction)
 {
-	char words[RESTRICTION_TEXT_SIZE];
+	char words[RESTRICTION_TEXT_SIZE], one[sizeof(all->text)];
 	size_t used = strlen(all->text);
 
-	if (all->n == 0)
+	if (all->n++ == 0) {
 		all->restriction = restriction;
-	if (!all->remedy[0])
-		restriction_remedy(restriction, m, all->remedy);
-	if (all->n++ < NAMED_MAX)
-		tr_format(all->text + used, sizeof(all->text) - used, "%s%.32s (%.24s) %.48s",
-			used ? ", " : "", probe->name, probe->region,
-			restriction_text_translated(restriction, &probe->announced, m, words));
+		remedy_for_restriction(r, restriction, m, all->remedy);
+	}
+	if (all->n_named == NAMED_MAX)
+		return;
+	tr_format(one, sizeof(one), "%s%.32s (%.24s) %.48s", used ? ", " : "", probe->name,
+		probe->region,
+		restriction_text_translated(restriction, &probe->announced, m, words));
+	if (used > 0 && used + strlen(one) + strlen(all->remedy) >= sizeof(all->text))
+		return;
+	memcpy(all->text + used, one, strlen(one) + 1);
+	all->n_named++;
 }
 
 void registry_judge(
@@ -178,19 +185,16 @@ void registry_judge(
 	struct restrictions all = {.n = 0};
 	char more[32] = "";
 
-	for (const struct probe *probe = NULL; (probe = registry_next_probe(r, probe));) {
-		if (!registry_serves(r, probe, m))
-			continue;
-		enum restriction restriction = registry_restriction(probe, m);
-		if (restriction == RESTRICTION_NONE)
+	for (const struct probe *probe = NULL; (probe = registry_next_probe(r, probe));)
+		if (registry_eligible(r, probe, m))
 			return;
-		add_restriction(&all, probe, m, restriction);
-	}
+	for (const struct probe *probe = NULL; (probe = registry_next_probe(r, probe));)
+		if (registry_serves(r, probe, m))
+			add_restriction(r, &all, probe, m, registry_restriction(probe, m));
 	if (all.n == 0) /* no probe is registered for it yet */
 		return;
-	if (all.n > NAMED_MAX)
-		tr_format(more, sizeof(more), ", and %d more", all.n - NAMED_MAX);
+	if (all.n > all.n_named)
+		tr_format(more, sizeof(more), ", and %d more", all.n - all.n_named);
 	problems_add_at(p, base, field_of(all.restriction),
-		"no probe of its regions would check it: %s%s%s%s", all.text, more,
-		all.remedy[0] ? tr("; their probe.yml would need: ") : "", all.remedy);
+		"no probe of its regions would check it: %s%s; %s", all.text, more, all.remedy);
 }

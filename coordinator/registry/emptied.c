@@ -400,8 +400,7 @@ bool emptied_step(struct emptied *e)
 void emptied_warn(const struct emptied *e, size_t i, json_t *out)
 {
 	if (e->warnings[i])
-		json_array_extend(member_or_add(out, "warnings", json_array),
-			json_object_get(e->warnings[i], "warnings"));
+		json_add_warnings_of(out, e->warnings[i]);
 }
 
 /* Runs E to its end, and frees it. */

@@ -22,6 +22,7 @@ struct registry {
 	uint64_t version;            /* +1 with each change of a collection */
 	struct transaction *entered; /* see transaction_enter() */
 	int64_t per_target;
+	char *setup_file;            /* see remedies.h; may be NULL */
 	struct probe *probes;        /* by name, sorted */
 	struct probe *probe_keys;    /* by key */
 	struct registered *monitors; /* by id, in the order of ids */

@@ -406,10 +406,10 @@ void registry_refuse_channel_secret(struct registry *r, const char *name, struct
 static json_t *with_kept_lists(const json_t *in, const struct receivers *old)
 {
 	static const char *const kept[] = {"rotas", "people", "senders"};
-	if (!json_is_object(in) || !old)
+	if (!json_is_object(in))
 		return json_incref((json_t *)(uintptr_t)in);
 	json_t *out = json_copy((json_t *)(uintptr_t)in),
-	       *present = schema_encode(&receivers_schema, SCHEMA_WIRE, old);
+	       *present = old ? schema_encode(&receivers_schema, SCHEMA_WIRE, old) : NULL;
 	for (size_t i = 0; i < ARRAY_LEN(kept); i++)
 		if (!json_object_get(in, kept[i]) && json_object_get(present, kept[i]))
 			json_object_set(out, kept[i], json_object_get(present, kept[i]));
@@ -421,6 +421,8 @@ int receivers_decode(
 	const json_t *in, const struct receivers *old, struct receivers *out, struct problems *p)
 {
 	json_t *whole = with_kept_lists(in, old);
+	json_object_del(
+		whole, "warnings"); /* clients send back the response to their last change */
 	int result = schema_decode(&receivers_schema, SCHEMA_STRICT, whole, out, p);
 	json_decref(whole);
 	if (result == -1)

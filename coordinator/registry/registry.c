@@ -138,6 +138,7 @@ void registry_close(struct registry *r)
 	json_decref(r->author);
 	json_decref(r->listed);
 	json_decref(r->reports);
+	free(r->setup_file);
 	past_close(r);
 	census_clear(r);
 	free(r);

@@ -24,6 +24,7 @@ struct search {
 	const struct receivers *rc;
 	const struct way *way;
 	json_t *found, *visited; /* sets of names */
+	bool has_way;            /* some name in `found` has it */
 };
 
 /* Adds NAME if it is a channel of the wanted type. */
@@ -38,6 +39,7 @@ static bool add_channel(struct search *s, const char *name)
 			people[i].address[s->way - person_ways];
 	if (fits)
 		json_object_set_new(s->found, name, json_true());
+	s->has_way |= fits;
 	return fits;
 }
 
@@ -73,11 +75,22 @@ static void add_member(struct search *s, const char *name)
 
 json_t *rota_way_recipients(const struct receivers *rc, const char *who, const struct way *way)
 {
-	struct search s = {rc, way, json_object(), json_object()};
+	struct search s = {rc, way, json_object(), json_object(), false};
 
 	add_member(&s, who);
 	if (json_object_size(s.found) == 0)
 		json_object_set_new(s.found, who, json_true());
 	json_decref(s.visited);
 	return s.found;
+}
+
+bool rota_way_exists(const struct receivers *rc, struct rota_way way)
+{
+	struct search s = {rc, way.way, json_object(), json_object(), false};
+
+	for (size_t i = 0; i < way.rota->members.n; i++)
+		add_member(&s, way.rota->members.item[i]);
+	json_decref(s.found);
+	json_decref(s.visited);
+	return s.has_way;
 }

@@ -17,5 +17,7 @@ struct rota_way rota_way_find(const struct receivers *rc, const char *name);
  * A member or a person without that way is reached by all others, so the result is never empty.
  */
 json_t *rota_way_recipients(const struct receivers *rc, const char *who, const struct way *way);
+/* Whether some member of the rota of WAY has that way. */
+bool rota_way_exists(const struct receivers *rc, struct rota_way way);
 
 #endif

@@ -21,7 +21,8 @@ static bool has_label(const struct monitor *m, const struct pair *wanted)
 	return false;
 }
 
-static bool selects(const struct alert_route *route, const char *owner, const struct monitor *m)
+bool route_selects_monitor(
+	const struct alert_route *route, const char *owner, const struct monitor *m)
 {
 	for (size_t i = 0; i < route->labels.n; i++)
 		if (!has_label(m, &route->labels.item[i]))
@@ -38,7 +39,7 @@ static const struct alert_route *find(struct registry *r, const struct receivers
 
 	for (size_t i = 0; rc && i < rc->routes.n; i++) {
 		const struct alert_route *route = (const struct alert_route *)rc->routes.item + i;
-		if (route->silent && selects(route, owner, m))
+		if (route->silent && route_selects_monitor(route, owner, m))
 			return route;
 	}
 	return NULL;

@@ -18,6 +18,9 @@ struct silent_routes {
 	const struct alert_route *own, *providers;
 };
 
+/* Whether ROUTE, which belongs to OWNER, selects M by its organization, service and labels. */
+bool route_selects_monitor(
+	const struct alert_route *route, const char *owner, const struct monitor *m);
 /* DRAFT, unless it is NULL, takes the place of the stored receivers of its organization. */
 struct silent_routes silence_of(
 	struct registry *r, const struct receivers *draft, const struct monitor *m);

@@ -2,6 +2,7 @@
 /* Explains the state of a monitor as JSON: the rule in words, the votes, and all that holds an
  * alert back. Changes nothing. */
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/registry/remedies.h"
 #include "coordinator/verdicts/shown_state.h"
 
 #include "coordinator/explain/json.h"
@@ -16,7 +17,9 @@
 #include "coordinator/verdicts/second_opinions.h"
 #include "coordinator/verdicts/wait_reasons.h"
 #include "proto/base/clock.h"
+#include "proto/base/member.h"
 #include "proto/base/plural.h"
+#include "proto/base/text.h"
 #include "quorate/duration.h"
 
 #include <stdio.h>
@@ -195,7 +198,7 @@ static json_t *explain_refusals(const struct verdicts *v, const struct monitor *
 	bool has_empty_seat = wd && wd->n_seats < wd->w->rule.quorum.seats;
 	struct registry *r = v->c->registry;
 	json_t *out = json_array();
-	char words[RESTRICTION_TEXT_SIZE], remedy[RESTRICTION_TEXT_SIZE];
+	char words[RESTRICTION_TEXT_SIZE], remedy[RESTRICTION_REMEDY_SIZE];
 
 	for (const struct probe *probe = NULL; (probe = registry_next_probe(r, probe));) {
 		enum restriction restriction = registry_serves(r, probe, m)
@@ -220,7 +223,7 @@ static json_t *explain_refusals(const struct verdicts *v, const struct monitor *
 			out, json_pack("{s:s, s:s, s:s, s:s}", "probe", probe->name, "region",
 				     probe->region, "why",
 				     restriction_text(restriction, &probe->announced, m, words),
-				     "remedy", restriction_remedy(restriction, m, remedy)));
+				     "remedy", remedy_for_restriction(r, restriction, m, remedy)));
 	}
 	return out;
 }
@@ -305,6 +308,26 @@ static json_t *explain_mute(struct verdicts *v, const struct monitor *m)
 		json_sprintf("muted until %s: alerts open, but nobody is notified", until));
 }
 
+/* The registry knows the probes' limits only for a literal address. For a name, a vote has the
+ * address in its detail (probe/engine/check.c). */
+static json_t *explain_address_remedy(struct registry *r, const struct monitor *m, json_t *votes)
+{
+	char address[INET6_ADDRSTRLEN], remedy[RESTRICTION_REMEDY_SIZE];
+	const json_t *vote;
+	size_t i;
+
+	json_array_foreach (votes, i, vote) {
+		const char *detail = member_text(vote, "detail"), *why;
+		struct cidr parsed;
+
+		if (text_same(member_text(vote, "reason"), reason_code(REASON_INTERNAL_POLICY)) &&
+			detail && sscanf(detail, "%*s resolves to %45[^,]", address) == 1 &&
+			cidr_parse(address, &parsed, &why) == 0)
+			return json_string(remedy_for_target(r, m, address, remedy));
+	}
+	return NULL;
+}
+
 json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 {
 	struct watched_monitor *wd = verdicts_find(v, monitor);
@@ -345,6 +368,10 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 	if (addresses)
 		json_object_set_new(out, "different_addresses", addresses);
 	redirect_notice_add(out, &entry->m, json_object_get(out, "votes"));
+	json_t *remedy =
+		explain_address_remedy(v->c->registry, &entry->m, json_object_get(out, "votes"));
+	if (remedy)
+		json_object_set_new(out, "address_remedy", remedy);
 	json_t *unproven = unproven_explain(wd);
 	if (unproven)
 		json_object_set_new(out, "unproven", unproven);

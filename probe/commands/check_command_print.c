@@ -398,7 +398,7 @@ static void print_response(struct check_command *o, const struct result *r)
  * probe's configuration. */
 static void print_remedy(struct check_command *o, const struct monitor *m, const struct result *r)
 {
-	char option[RESTRICTION_TEXT_SIZE], text[RESTRICTION_TEXT_SIZE + 32];
+	char remedy[RESTRICTION_REMEDY_SIZE];
 	if (r->reason != REASON_INTERNAL_POLICY && r->reason != REASON_DNS_FORBIDDEN_ADDRESS)
 		return;
 	enum restriction restriction = bounds_check(&o->conf, &o->policy, m);
@@ -410,10 +410,9 @@ static void print_remedy(struct check_command *o, const struct monitor *m, const
 			"in this run: --allow ADDRESS; always: 'allow' in the probe's configuration");
 		return;
 	}
-	snprintf(text, sizeof(text), "in the probe's configuration: %s",
-		restriction == RESTRICTION_NONE ? "allow, or ports"
-						: restriction_remedy(restriction, m, option));
-	line(o, "to allow it", text);
+	line(o, "to allow it",
+		restriction == RESTRICTION_NONE ? "in the probe's configuration: allow, or ports"
+						: restriction_remedy(restriction, m, remedy));
 }
 
 static void print_block(struct check_command *o, const struct job *job, const struct result *r)

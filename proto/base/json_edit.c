@@ -32,6 +32,14 @@ void json_add_warning(json_t *object, const char *path, json_t *message)
 		json_pack("{s:s, s:o}", "path", path, "message", message));
 }
 
+void json_add_warnings_of(json_t *object, const json_t *from)
+{
+	json_t *warnings = json_object_get(from, "warnings");
+
+	if (json_array_size(warnings) > 0)
+		json_array_extend(member_or_add(object, "warnings", json_array), warnings);
+}
+
 char *json_quote(const char *before, const char *text, const char *after)
 {
 	json_t *value = json_string(text);

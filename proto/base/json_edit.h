@@ -13,6 +13,8 @@ json_t *json_strings(const struct strings *list);
 json_t *json_pick(const json_t *from, const char *const *names);
 /* Adds to the array "warnings" of OBJECT. Takes ownership of MESSAGE. */
 void json_add_warning(json_t *object, const char *path, json_t *message);
+/* Adds the "warnings" of FROM, which may be NULL, to those of OBJECT. */
+void json_add_warnings_of(json_t *object, const json_t *from);
 /* TEXT as a JSON string between BEFORE and AFTER; invalid UTF-8 becomes "". The caller frees the
  * result. */
 char *json_quote(const char *before, const char *text, const char *after);

@@ -71,7 +71,7 @@ enable) discover ;;
 start) start ;;
 stop) stop ;;
 restart) stop; start ;;
-reload) setpriv --reuid $unit --regid $unit --clear-groups $unit --check-config; kill -HUP $(cat $pid) ;;
+reload|try-reload-or-restart) setpriv --reuid $unit --regid $unit --clear-groups $unit --check-config; kill -HUP $(cat $pid) ;;
 kill) kill -$signal $(cat $pid) ;;
 *) echo "systemctl $action: not known here" >&2; exit 1 ;;
 esac

@@ -11,7 +11,7 @@ import time
 
 from lab import ROOT, Child, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
-from peers import certificates, run
+from peers import Receiver, certificates, run
 from reader import Machine
 from test_mobile_channels import NTFY
 from test_pages import COORDINATOR, blocks, part_of_page
@@ -139,6 +139,43 @@ def test_setup_again(lab: Lab) -> None:
     m.sh("systemctl restart quorate-coordinator", "a coordinator that has not heard the probe")
     check("home-1 votes" in m.sh("quorate setup", "setup with a revoked token", timeout=120), "the probe has joined again")
     check(m.sh("quorate monitor add https://example.com/", "a monitor").startswith("up "), "the probe checks")
+
+
+@needs("netns", "root", "peers", "slow", seconds=20)
+def test_setup_allow(lab: Lab) -> None:
+    """The remedies name `setup --allow`, which edits both files once, and does not open the network to customers unasked."""
+    m = installed(lab)
+    fails(m, "quorate setup --allow 10.77.0.0/16", "without --allow first")
+    m.sh("quorate setup", "setup", timeout=120)
+    files = [COORDINATOR, "/etc/quorate/probe.yml"]
+    before = [read(path) for path in files]
+    for network in ("0.0.0.0/0", "::/0", "169.254.169.254", "128.0.0.0/1", "fe80::/64", "10.0.0.1/8", "home"):
+        fails(m, f"quorate setup --allow {network}", f"'{network}' is not accepted")
+    fails(m, "quorate setup --allow 10.0.0.0/8 --region home", "--region")
+    fails(m, "quorate monitor add own --tcp 127.0.0.1:7443", "to the list 'allow' in probe.yml")
+
+    receiver = Receiver(lab, address="10.77.0.1")
+    m.sh(f"echo {receiver.url} | quorate secret set url; echo {receiver.secret} | quorate secret set key", "the secrets")
+    warning = m.sh("quorate channel add own 'webhook={secret: url}' 'secret={secret: key}' 2>&1", "a channel")
+    shown = m.sh(re.findall(r"run '(sudo quorate setup [^']+)'", warning)[0], "the remedy for the channel")
+    check("every organization" in shown and "It contains this host" in shown, shown)
+    m.sh("quorate channel test own", "the channel")
+    add = "quorate monitor add nas --tcp 10.99.0.5:445"
+    command = re.findall(r"run '(sudo quorate setup [^']+)'", m.sh(add + " 2>&1 || true", "a private target"))[0]
+    check("does not contain this host" in m.sh(command, "the remedy for the monitor"), "whether it has this host")
+    m.sh(add, "the monitor")
+    after = [read(path) for path in files]
+    equal([after[0].partition("receivers:\n  ports: ")[0], after[1].replace('"10.99.0.5", ', "")], before, "the rest of the files")
+
+    check("your own network" in m.sh("quorate org add acme 2>&1", "a customer"), "the warning of org add")
+    fails(m, "quorate monitor add nas --org acme --tcp 10.99.0.6:445", "to the list 'allow' in probe.yml")
+    check("nothing was changed" in m.sh(command, "the same network again"), "the second run")
+    fails(m, "quorate setup --allow 10.98.0.0/16 </dev/null", "customers", "--yes")
+    write(COORDINATOR, after[0] + "misspelt: 1\n")
+    fails(m, "quorate setup --allow 10.98.0.0/16 --yes", "nothing was changed")
+    equal([read(path) for path in files], [after[0] + "misspelt: 1\n", after[1]], "the files after the refusals")
+    write(COORDINATOR, after[0])
+    m.sh("quorate setup --allow 10.98.0.0/16 --yes && quorate monitor add lab --tcp 10.98.0.5:22", "a further network")
 
 
 @needs("netns", "root", "peers", "slow", seconds=35)

@@ -16,7 +16,8 @@ STRING = r'"(?:\\.|[^"\\\n])*"'
 TOKEN = re.compile(rf"/\*.*?\*/|//[^\n]*|'(?:\\.|[^'\\])'|({STRING}(?:\s*(?:{STRING}|PRI[a-zA-Z]\d+))*)", re.S)
 CONVERSION = re.compile(r"%%|%(?:(\d+)\$)?[-+#0]*(\*(?:\d+\$)?|\d*)(?:\.(\*(?:\d+\$)?|\d*))?((?:hh|h|ll|l|z|j|t)?[a-zA-Z]|<PRI\w+>)")
 # The functions that look up a message, and the index of that argument.
-LOOKUPS = {"problems_add": 2, "problems_add_at": 3, "api_problem": 3, "api_refuse": 3, "exchange_refuse": 3, "tr": 0, "tr_format": 2}
+LOOKUPS = {"problems_add": 2, "problems_add_at": 3, "api_problem": 3, "api_refuse": 3, "exchange_refuse": 3, "tr": 0, "tr_format": 2,
+           "findings_addf": 3}
 # The sources of errors that the dashboard can show. Those of configuration files and of the link are in English only.
 TRANSLATED = ("coordinator/alerts", "coordinator/api", "coordinator/lists", "coordinator/notify/registered.c", "coordinator/registry",
               "coordinator/statuspages", "proto/monitor", "proto/schema")

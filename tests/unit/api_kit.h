@@ -23,6 +23,7 @@
 #include "coordinator/fleet/trial.h"
 #include "coordinator/jobs/jobs.h"
 #include "coordinator/notify/direct.h"
+#include "coordinator/notify/receiver_lookup.h"
 #include "coordinator/notify/unknown_organizations.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/statuspages/statuspages.h"
@@ -308,6 +309,11 @@ void notify_release(struct notify *n UNUSED, struct notify_posting *posting UNUS
 {
 }
 
+char *receiver_origin_written(
+	struct registry *r UNUSED, const char *organization UNUSED, const json_t *channel UNUSED)
+{
+	return NULL;
+}
 void notify_check_channels(
 	struct registry *r UNUSED, const json_t *channels UNUSED, struct problems *p UNUSED)
 {

@@ -76,8 +76,8 @@ static void journeys_need_all_their_methods(void **state UNUSED)
 	load("{methods: [GET]}", &conf);
 	bounds_policy(&conf, &policy);
 	assert_int_equal(bounds_check(&conf, &policy, &m), RESTRICTION_METHOD);
-	assert_string_equal(
-		restriction_remedy(RESTRICTION_METHOD, &m, words), "methods: [GET, POST]");
+	assert_string_equal(restriction_remedy(RESTRICTION_METHOD, &m, words),
+		"add GET, POST to the list 'methods' in probe.yml, and reload the probe");
 	steps[1].method = METHOD_GET;
 	assert_int_equal(bounds_check(&conf, &policy, &m), RESTRICTION_NONE);
 	policy_clear(&policy);

@@ -852,7 +852,7 @@ static void test_what_nobody_would_check_is_refused(void **state)
 		"no probe of its regions would check it: osaka-1 (osaka) runs no checks of type "
 		"tcp, "
 		"tokyo-1 (tokyo) may not contact 10.0.0.5, virginia-1 (virginia) may not contact "
-		"10.0.0.5; their probe.yml would need: types: [tcp]");
+		"10.0.0.5; add tcp to the list 'types' in probe.yml, and reload the probe");
 	/* paused: nobody is asked yet */
 	assert_int_equal(plan(w,
 				 "[{\"name\": \"m\", \"tcp\": \"10.0.0.5:80\", \"enabled\": "

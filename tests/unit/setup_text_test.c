@@ -40,6 +40,33 @@ static void the_address_is_added_or_replaced(void **state UNUSED)
 		expect(setup_text_set_address(cases[i][0], "new:1"), cases[i][1]);
 }
 
+static void an_item_is_added_to_a_list_in_any_usual_form(void **state UNUSED)
+{
+	static const char *const cases[][3] = {
+		{NULL, "", "allow: [\"N\"]\n"},
+		{NULL, "#allow: [a]\nname: x", "#allow: [a]\nname: x\nallow: [\"N\"]\n"},
+		{NULL, "allow: [a] # mine\n", "allow: [\"N\", a] # mine\n"},
+		{NULL, "allow: []\n", "allow: [\"N\"]\n"},
+		{NULL, "allow: # none\nname: x\n", "allow: [\"N\"] # none\nname: x\n"},
+		{NULL, "allow:\n  # the lab\n  - a\n", "allow:\n  # the lab\n  - \"N\"\n  - a\n"},
+		{NULL, "allow:\n- a # one\n- b\n", "allow:\n- \"N\"\n- a # one\n- b\n"},
+		{NULL, "allow:\n  [a,\n   b]\n", "allow:\n  [\"N\", a,\n   b]\n"},
+		{NULL, "allow: a\n", "refused"},
+		{NULL, "x: &l [a]\nallow: *l\n", "refused"},
+		{"receivers", "url: x\n", "url: x\nreceivers:\n  allow: [\"N\"]\n"},
+		{"receivers", "receivers:\n    ports: [1]\n",
+			"receivers:\n    allow: [\"N\"]\n    ports: [1]\n"},
+		{"receivers", "receivers: {allow: [a]}\n", "receivers: {allow: [\"N\", a]}\n"},
+		{"receivers", "api: {allow: [b]}\nreceivers:\n  allow:\n    - a\n",
+			"api: {allow: [b]}\nreceivers:\n  allow:\n    - \"N\"\n    - a\n"},
+	};
+	json_t *item = json_string("N");
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		expect(setup_text_add_item(cases[i][1], cases[i][0], "allow", item), cases[i][2]);
+	json_decref(item);
+}
+
 static void listen_is_added_or_replaced(void **state UNUSED)
 {
 	expect(setup_text_set_listen("# nothing\n", "[::]:1"),
@@ -91,6 +118,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_address_is_added_or_replaced),
+		cmocka_unit_test(an_item_is_added_to_a_list_in_any_usual_form),
 		cmocka_unit_test(listen_is_added_or_replaced),
 		cmocka_unit_test(former_ports_are_added_or_replaced),
 		cmocka_unit_test(wake_after_is_appended),

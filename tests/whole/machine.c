@@ -157,9 +157,15 @@ REPLACES struct thread_task *thread_task_start(
 	return a;
 }
 
-/* Its lookups would need a name server and real time. Releases that tests/compare builds lack its header. */
+/* Their lookups would need a name server and real time. Releases that tests/compare builds lack their headers. */
 struct notify;
 REPLACES void forbidden_receivers_review_all(struct notify *notify);
 REPLACES void forbidden_receivers_review_all(struct notify *notify UNUSED)
 {
+}
+
+REPLACES bool receiver_lookups_are_busy(const struct notify *notify);
+REPLACES bool receiver_lookups_are_busy(const struct notify *notify UNUSED)
+{
+	return true;
 }

@@ -70,6 +70,7 @@ void api_keep_json(struct api_request *r, json_t *take)
 void exchange_free(struct exchange *rq)
 {
 	api_keep(&rq->r, NULL, NULL);
+	json_decref(rq->r.warnings);
 	if (rq->conn)
 		rq->conn->request = NULL;
 	else if (rq->ev) /* evhttp leaves the request to us when the client has gone */

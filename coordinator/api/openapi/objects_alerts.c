@@ -332,6 +332,7 @@ OBJECT(explanation) = {
 	{"shared_places?", "[shared_place]", "The providers, hosts and source addresses that several seats share."},
 	{"tolerance_left?", "tolerated", "The fault tolerance if those seats fail together."},
 	{"different_addresses?", "text", "For operators: says that the seats used different addresses of the target."},
+	{"address_remedy?", "text", "How to permit the address to which the target resolves; absent: no probe has refused it."},
 	{"unfollowed_redirect?", "unfollowed_redirect", "The redirect at which the checks stop; absent: there is none, or the monitor expects it."},
 	{"foreign_redirect?", "foreign_redirect", "Redirects end in another registrable domain; absent: they do not, or the monitor names that host."},
 	{"insecure_redirect?", "insecure_redirect", "A redirect leads from https to http, and expect.allow_downgrade permits it."},

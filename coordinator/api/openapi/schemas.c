@@ -27,6 +27,8 @@
 
 // clang-format off
 
+#define AFTER_A_CHANGE {"warnings?", "[mistake]", "After a change: what was accepted, but cannot work."}
+
 static const struct openapi_member monitor_more[] = {
 	{"state", "monitor_state", NULL},
 	{"since", "time|null", "Since when it is in this state."},
@@ -74,11 +76,12 @@ static const struct openapi_member secret_more[] = {
 	{"used_by?", "[text]", "Their names, the first 100; of one secret only."},
 	{"kind?", "text",
 		"Of a dry run only: create, update, or unchanged if the secret has this value already."},
+	AFTER_A_CHANGE,
 	{NULL, NULL, NULL}};
 #define COVERED \
 	{"covers", "integer", "The number of monitors that it covers."}, \
 	{"covered", "[text]", "The first ten of them, as ORGANIZATION/NAME."}, \
-	{"warnings?", "[mistake]", "It has several criteria, of which a monitor needs only one; or a recurring maintenance was written without a zone."}
+	{"warnings?", "[mistake]", "It has several criteria, of which a monitor needs only one. After a change of a maintenance: no monitor has a service or label, or it recurs and has no zone."}
 static const struct openapi_member maintenance_more[] = {
 	{"on", "boolean", "A window is in progress."},
 	{"window", "window|null", "The current window, else the next; null: all have ended."},
@@ -123,8 +126,11 @@ static const struct openapi_member organization_more[] = {
 	{"worst?", "worst|null", "The worst state of its monitors."},
 	{NULL, NULL, NULL}};
 
+static const struct openapi_member status_page_more[] = {AFTER_A_CHANGE, {NULL, NULL, NULL}};
+
 static const struct openapi_member receivers_more[] = {
 	{"sources?", "{text}", "With ?sources=true: the source with which each item was last applied, by LIST/NAME."},
+	AFTER_A_CHANGE,
 	{NULL, NULL, NULL}};
 
 static const struct openapi_member rota_more[] = {
@@ -165,7 +171,7 @@ static const struct {
 	{"exclusion", &exclusion_schema, coverage_more, "id from to reason by created_at"},
 	{"seal", &sealed_month_schema, NULL, "id organization month time_zone from to created_at"},
 	{"objective", &objective_schema, objective_more, "id name organization target period"},
-	{"status_page", &status_page_schema, NULL, "id name organization components url created_at"},
+	{"status_page", &status_page_schema, status_page_more, "id name organization components url created_at"},
 	{"status_note", &status_note_schema, NULL, NULL},
 	{"status_edit", &status_edit_schema, NULL, NULL},
 	{"receivers", &receivers_schema, receivers_more, "organization revision channels groups routes rotas people senders"},

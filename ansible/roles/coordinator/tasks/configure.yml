@@ -39,6 +39,11 @@
   failed_when: false
   when: not ansible_check_mode
 
+- name: Keep its warnings from recommending 'quorate setup', whose edits the next run would reject
+  ansible.builtin.file:
+    path: /etc/quorate/coordinator.yml.setup
+    state: absent
+
 - name: Keep it from starting as a new installation when its state directory is not mounted
   ansible.builtin.copy:
     content: "{{ quorate_coordinator_id }}\n"

@@ -1,0 +1,186 @@
+# SPDX-License-Identifier: MIT
+"""docs/warnings.md: what a change says about objects that are valid but cannot work."""
+import json
+import re
+import signal
+import socket
+from typing import Any
+
+from lab import Coordinator, Lab, check, equal, free_port, wait_for, write
+from names import Unbound
+from needs import needs
+from peers import Receiver, Site, run
+
+SHOP = {"name": "shop", "http": "http://127.0.0.1:9/", "service": "shop", "labels": {"team": "web"}}
+CHAT, PAGER = ({"name": name, "webhook": {"secret": "url"}} for name in ("chat", "pager"))
+REST = {"name": "rest", "default": True, "to": ["chat"]}
+OFFICE = {"name": "office", "to": ["chat"], "every": ["mon-fri"], "at": "09:00", "for": "8h"}
+ROTA = {"name": "oncall", "members": ["chat"], "from": "2020-01-06"}
+WORKS = {"monitors": [SHOP], "channels": [CHAT]}
+ROUTED = {**WORKS, "routes": [REST]}
+
+# What exists, the change, and its only warning.
+ROWS: list[tuple[dict[str, Any], dict[str, Any], str | None]] = [
+    ({}, WORKS, None),
+    ({}, {**ROUTED, "channels": [CHAT, PAGER], "routes": [{"name": "page", "labels": {"team": "web"}, "to": ["pager"]}, REST]}, None),
+    ({}, {"monitors": [SHOP, {**SHOP, "name": "cart"}]}, r"notify nobody, because a channel has not yet.*Monitors \(2\)"),
+    ({"channels": [CHAT]}, {"monitors": [SHOP], "routes": [{"name": "quiet", "services": ["shop"], "silent": True}, REST]}, None),
+    (WORKS, {"channels": [{**CHAT, "kinds": ["slow"]}]}, "notify nobody.*kinds must include down.*shop"),
+    (ROUTED, {"routes": [{"name": "rest", "to": ["chat"], "severities": ["warning"]}]}, "notify nobody.*severities critical.*shop"),
+    (ROUTED, {"routes": [{**OFFICE, "name": "rest"}]}, "outside the hours.*shop"),
+    (ROUTED, {"routes": [OFFICE]}, None),
+    ({**WORKS, "routes": [{"name": "web", "services": ["shop"], "to": ["chat"]}]},
+     {"monitors": [{**SHOP, "name": "wiki", "service": "wiki"}]}, "no route matches"),
+    (ROUTED, {"channels": [PAGER]}, "channel does not yet get alerts"),
+    (ROUTED, {"rotas": [ROTA]}, "rota does not yet get alerts"),
+    (ROUTED, {"routes": [{"name": "web", "labels": {"team": "wbe"}, "to": ["chat"]}]}, "has the label team=wbe"),
+    (WORKS, {"maintenances": [{"services": ["shpo"], "every": ["sun"], "at": "02:00", "for": "1h", "zone": "UTC"}]}, "service 'shpo'"),
+    (WORKS, {"status_pages": [{"name": "@", "components": [{"name": "Shop", "services": ["shpo"]}]}]}, "service 'shpo'"),
+    (WORKS, {"status_pages": [{"name": "@", "host": "status.example.net", "components": [{"name": "Shop", "services": ["shop"]}]}]}, "no door"),
+    (WORKS, {"monitors": [{**SHOP, "name": "far", "regions": ["sydney"]}]}, "no probe has joined in its regions"),
+    (WORKS, {"monitors": [{**SHOP, "name": "far", "regions": ["tokyo", "sydney"]}]}, "region 'sydney' has no working probe"),
+    (WORKS, {"monitors": [{**SHOP, "name": "far", "regions": ["sydney"], "enabled": False}]}, None),
+    (WORKS, {"monitors": [{"name": "job", "heartbeat": "1h"}]}, "loopback address"),
+]
+
+
+def messages(response: Any) -> list[str]:
+    """The warnings anywhere in RESPONSE."""
+    if isinstance(response, list):
+        return [m for item in response for m in messages(item)]
+    if not isinstance(response, dict):
+        return []
+    return [w["message"] for w in response.get("warnings", [])] + messages([response.get("items"), response.get("objects")])
+
+
+def secret(c: Coordinator, name: str, value: str) -> Any:
+    return c.api.must("PUT", "/api/v1/secrets/" + name.replace("/", "%2F"), {"value": value})
+
+
+def owned(objects: dict[str, Any], organization: str) -> Any:
+    text = json.dumps({kind: [{**item, "organization": organization} for item in items] for kind, items in objects.items()})
+    return json.loads(text.replace('"secret": "url"', f'"secret": "{organization}/url"').replace('"@"', f'"{organization}"'))
+
+
+@needs(seconds=5)
+def test_change_warnings(lab: Lab) -> None:
+    """Each mistake gets one warning, also in a dry run. A correct change and the same file again get none."""
+    c = lab.coordinator(receivers={"allow": ["127.0.0.0/8"]}).start()
+    lab.regions(c, ["tokyo", "sydney"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo").start())
+    for i, (before, change, expected) in enumerate(ROWS):
+        organization = f"org{i}"
+        secret(c, organization + "/url", "https://127.0.0.1/hook")
+        if before:
+            c.api.must("POST", "/api/v1/apply", owned(before, organization))
+        for dry_run in (True, False):
+            found = messages(c.api.must("POST", "/api/v1/apply", {**owned(change, organization), "dry_run": dry_run}))
+            check([bool(re.search(expected or "^$", m)) for m in found] == [True] * bool(expected), f"{change}, dry run {dry_run}: {found}")
+        equal(messages(c.api.must("POST", "/api/v1/apply", owned(change, organization))), [], f"the warnings of {change} again")
+
+
+def follow(conf: dict[str, Any], text: str) -> None:
+    """Edits CONF, which is probe.yml or coordinator.yml, as the remedy in TEXT says."""
+    if found := re.search(r"add (.+) to the list '(\w+)' in probe.yml", text):
+        conf[found[2]] = [*conf.get(found[2], []), *found[1].strip('"').split(", ")]
+    elif found := re.search(r"set '(\w+): (\S+)' in probe.yml", text):
+        conf[found[1]] = found[2]
+    elif found := re.search(r"add '(\w+): (\S+)' to '(\w+)' in probe.yml", text):
+        conf[found[3]] = {**conf.get(found[3], {}), found[1]: found[2].replace("HOST:PORT", "127.0.0.1:3128")}
+    else:
+        for value, key in re.findall(r"(\S+) to receivers\.(\w+)", text):
+            conf.setdefault("receivers", {}).setdefault(key, []).append(json.loads(value))
+
+
+@needs(seconds=5)
+def test_remedies_work(lab: Lab) -> None:
+    """A remedy that is followed literally makes the object work, and keeps the others working."""
+    c = lab.coordinator().start()
+    lab.regions(c, ["tokyo"])
+    probe = lab.probe(c, "tokyo-1", "tokyo", allow=["127.0.0.1"], ports=["9"], types=["http"], methods=["GET"], organizations=["default"],
+                      min_interval="1m").start()
+    lab.wait_connected(c, probe)
+    changes: list[dict[str, Any]] = [{}, {"http": "http://127.0.0.2:9/"}, {"http": "http://127.0.0.1:19/"}, {"http": None, "tcp": "127.0.0.1:9"},
+                                     {"request": {"method": "POST"}}, {"organization": "acme"}, {"interval": "30s"}, {"request": {"proxy": "dmz"}}]
+    ids = []
+    for i, change in enumerate(changes):
+        monitor = {key: value for key, value in {**SHOP, "name": f"m{i}", **change}.items() if value}
+        if change:
+            refusal = c.api.call("POST", "/api/v1/monitors", monitor)
+            equal(refusal.status, 422, f"the status for {change}")
+            follow(probe.conf, refusal.json["errors"][0]["message"])
+            write(probe.path, json.dumps(probe.conf))
+            probe.signal(signal.SIGHUP)
+        created = wait_for(lambda m=monitor: c.api.call("POST", "/api/v1/monitors", m).json.get("id"), f"{change} with {probe.conf}")
+        ids.append(created)
+    equal([c.explain(one)["refusals"] for one in ids], [[]] * len(ids), "the refusals of all monitors")
+
+    receiver = Receiver(lab)
+    secret(c, "url", receiver.url)
+    secret(c, "key", receiver.secret)
+    done = lab.cli(c, "channel", "add", "chat", "webhook={secret: url}", "secret={secret: key}")
+    check(done.returncode == 0 and lab.cli(c, "channel", "test", "chat").returncode != 0, f"a forbidden receiver: {done}")
+    follow(c.conf, done.stderr)
+    c.configure()
+    c.signal(signal.SIGHUP)
+    test = re.findall(r"quorate (channel test \S+)", done.stderr)[0].split()
+    wait_for(lambda: lab.cli(c, *test).returncode == 0, f"a test message after the remedy in {done.stderr}")
+    moved = messages(secret(c, "url", "https://10.0.0.5/hook"))
+    check(len(moved) == 1 and '"10.0.0.5" to receivers.allow' in moved[0], f"a secret with another URL: {moved}")
+
+
+@needs("netns", "peers", seconds=6)
+def test_receiver_lookups(lab: Lab) -> None:
+    """A customer cannot tell an unknown host from a forbidden one. A name server that never responds causes no warning."""
+    with socket.socket(type=socket.SOCK_DGRAM) as silent:
+        silent.bind(("127.0.0.1", 0))
+        names = Unbound(lab, records={"inner.example.net": "10.0.0.5"}, forward={"slow.example.net": [f"127.0.0.1@{silent.getsockname()[1]}"]})
+        with open(names.argv[-1], "a", encoding="ascii") as conf:
+            conf.write("server:\ninterface: 127.0.0.1@53\n")
+        names.run()
+        run("mount", "--bind", write(lab.file("resolv.conf"), "nameserver 127.0.0.1\n"), "/etc/resolv.conf")
+        lab.closers.append(lambda: run("umount", "/etc/resolv.conf"))
+        c = lab.coordinator().start()
+        customer = lab.secret(c.api.must("POST", "/api/v1/keys", {"name": "acme", "role": "admin", "organizations": ["acme"]})["secret"])
+
+        def warnings(host: str, key: str) -> list[str]:
+            secret(c, "acme/url", f"https://{host}.example.net/hook")
+            return messages(c.api.must("POST", "/api/v1/apply", {**owned({"channels": [CHAT]}, "acme"), "dry_run": True}, key=key))
+
+        check("10.0.0.5" in warnings("inner", "own")[0] and "does not exist" in warnings("typo", "own")[0], "the operator's warnings")
+        hidden = warnings("inner", customer)
+        check(hidden == warnings("typo", customer) and not re.search(r"10\.0|receivers\.|setup", hidden[0]), f"the customer's warning: {hidden}")
+        equal(warnings("slow", "own"), [], "the warnings without a response")
+
+
+@needs("peers", seconds=10)
+def test_apply_first_results(lab: Lab) -> None:
+    """`apply` names the new monitors that fail, and counts those without a result. Its standard output and exit status stay the same."""
+    site = Site(lab, rules="location = /moved { return 301 /; } location = /admin { return 401; }")
+    names = Unbound(lab, records={"nas.example.net": "192.168.77.5", "www.example.net": "127.0.0.1"}).run()
+    c = lab.coordinator(channels=[Receiver(lab).channel], url="https://monitor.example.net").start()
+    base = f"http://www.example.net:{site.port}"
+
+    def apply(monitors: list[dict[str, Any]], *options: str) -> str:
+        done = lab.cli(c, "apply", "-f", "-", *options, input=json.dumps({"monitors": monitors}))
+        check(done.returncode == 0 and "warning" not in done.stdout, str(done))
+        return str(done.stderr)
+
+    check("result" not in apply([{"name": "early", "http": base + "/admin"}]), "nothing is awaited without a probe")
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", name_servers=[names.address]).start())
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        hangs = {"http": f"http://127.0.0.1:{silent.getsockname()[1]}/", "timeout": "30s"}
+        monitors: list[dict[str, Any]] = [
+            {"name": "works", "http": base}, {"name": "admin", "http": base + "/admin"}, {"name": "typo", "http": "http://wwww.example.net/"},
+            {"name": "nas", "http": "http://nas.example.net/"}, {"name": "moved", "http": base + "/moved"}, {"name": "hangs", **hangs},
+            {"name": "job", "heartbeat": "1h"}, {"name": "paused", "tcp": f"127.0.0.1:{free_port()}", "enabled": False}]
+        text = apply(monitors)
+        lines = (r"admin: is down: status 401", r"typo: is down: .*wwww", r"nas: cannot be checked: .*192\.168\.77\.5", r"moved: .*--follow",
+                 r"add \"192\.168\.77\.5\" to the list 'allow'", r"note: 1 new monitor has no result yet")
+        check(all(re.search(line, text) for line in lines) and len(text.splitlines()) == len(lines), text)
+        equal(apply(monitors), "", "the same file again")
+        for option in ("--dry-run", "--no-wait"):
+            equal(apply([{"name": "other", "http": base + "/admin"}], option), "", f"the messages with {option}")
+    many = apply([{"name": f"n{i}", "http": f"{base}/admin?{i}"} for i in range(23)])
+    check(many.count("is down") + int(re.findall(r"(\d+) new monitors have no", many)[0]) == 23 and many.count("is down") <= 20, many)
