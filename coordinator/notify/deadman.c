@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/deadman.h"
 
+#include "coordinator/notify/transfer_error.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -96,7 +97,7 @@ static void on_service_response(void *arg, CURL *easy, CURLcode code)
 
 	(void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
 	if (status == 0)
-		record_result(b, mem_strdup(curl_easy_strerror(code)));
+		record_result(b, mem_strdup(transfer_error(code, transfer_verify_result(easy))));
 	else
 		record_result(b, status / 100 == 2 ? NULL : mem_printf(SAY_HTTP_STATUS, status));
 	curl_easy_cleanup(easy);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/post.h"
 
+#include "coordinator/notify/transfer_error.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -70,6 +71,7 @@ static void on_transfer(void *arg, CURL *easy, CURLcode code)
 	(void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after_s);
 	(void)curl_easy_getinfo(easy, CURLINFO_HTTP_CONNECTCODE, &response.proxy_status);
 	(void)curl_easy_getinfo(easy, CURLINFO_SIZE_UPLOAD_T, &sent_bytes);
+	response.verify_result = transfer_verify_result(easy);
 	response.sent = sent_bytes > 0;
 	response.retry_after_s = retry_after_s;
 	if (response.status == 429 && retry_after_s == 0)
@@ -115,7 +117,8 @@ void post_error(const struct post_response *response, struct delivery_result *ou
 	else if (response->code == CURLE_OPERATION_TIMEDOUT && response->sent)
 		snprintf(out->error, sizeof(out->error), "%s", SAY_RECEIVER_SLOW);
 	else
-		snprintf(out->error, sizeof(out->error), "%s", curl_easy_strerror(response->code));
+		snprintf(out->error, sizeof(out->error), "%s",
+			transfer_error(response->code, response->verify_result));
 }
 
 void post_explain(struct delivery_result *out, const char *meaning)

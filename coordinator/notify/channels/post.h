@@ -11,7 +11,8 @@
 struct post_response {
 	CURLcode code; /* CURLE_OK: the receiver has responded, and `status` is set */
 	long status;
-	bool sent; /* the body of the request, or a part of it, was sent */
+	long verify_result; /* see transfer_error.h */
+	bool sent;          /* the body of the request, or a part of it, was sent */
 	/* The proxy's status for the tunnel request; 0: there was no such request, or no
 	 * response. */
 	long proxy_status;

@@ -2,6 +2,7 @@
 #include "coordinator/notify/channels/submission.h"
 
 #include "coordinator/notify/channels/smtp_reply.h"
+#include "coordinator/notify/transfer_error.h"
 #include "proto/base/thread_task.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -75,7 +76,8 @@ struct smtp_session {
 	enum delivery_outcome refusal;                      /* what `error_reply` means */
 	enum smtp_stage refused_at;                         /* what it responds to */
 	CURLcode code;
-	long status, proxy_status;
+	long status, proxy_status, verify_result;
+	bool has_ca_file;
 	bool discreet;
 	bool filtered; /* the members up to `egress` are set, and say what may be contacted */
 	struct policy policy;
@@ -223,6 +225,7 @@ static void transfer(void *arg)
 	}
 	(void)curl_easy_getinfo(d->easy, CURLINFO_RESPONSE_CODE, &d->status);
 	(void)curl_easy_getinfo(d->easy, CURLINFO_HTTP_CONNECTCODE, &d->proxy_status);
+	d->verify_result = transfer_verify_result(d->easy);
 	shut_sockets(d, SHUT_RD);
 	curl_multi_remove_handle(d->multi, d->easy);
 	egress_clear(&d->egress, d->easy);
@@ -299,8 +302,11 @@ static void explain(const struct smtp_session *d, char out[CHANNEL_WHY_SIZE])
 	else if (has_no_mechanism(d))
 		snprintf(out, CHANNEL_WHY_SIZE,
 			"the mail server offers no login mechanism that the keys auth and oauth permit");
+	else if (d->has_ca_file && transfer_is_untrusted(d->code, d->verify_result))
+		snprintf(out, CHANNEL_WHY_SIZE,
+			"the mail server's certificate is not from a CA in ca_file; add its CA and any intermediate certificates to that file");
 	else if (!d->error_reply[0])
-		snprintf(out, CHANNEL_WHY_SIZE, "%s", curl_easy_strerror(d->code));
+		snprintf(out, CHANNEL_WHY_SIZE, "%s", transfer_error(d->code, d->verify_result));
 	else if (d->filtered || d->discreet)
 		snprintf(out, CHANNEL_WHY_SIZE, "the mail server responded with status %.3s",
 			d->error_reply);
@@ -421,6 +427,7 @@ struct smtp_session *submission_start(
 	d->easy = curl_easy_init();
 	d->multi = curl_multi_init();
 	ensure(d->easy && d->multi);
+	d->has_ca_file = s->ca_file != NULL;
 	set_server(d->easy, s);
 	set_login(d, s);
 	if (s->policy)

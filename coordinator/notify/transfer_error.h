@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: MIT
+/* The words for a transfer to a receiver that has failed without a response. */
+#ifndef QUORATE_NOTIFY_TRANSFER_ERROR_H
+#define QUORATE_NOTIFY_TRANSFER_ERROR_H
+
+#include <curl/curl.h>
+#include <stdbool.h>
+
+/* OpenSSL's result of verifying the certificate in the last transfer of EASY. */
+long transfer_verify_result(CURL *easy);
+/* Whether the certificate was rejected because its chain leads to no trusted CA. */
+bool transfer_is_untrusted(CURLcode code, long verify_result);
+/*
+ * A static sentence for CODE. For a rejected certificate it has the fault and the remedy. It quotes
+ * nothing of the receiver, because an organization may read it.
+ */
+const char *transfer_error(CURLcode code, long verify_result);
+
+#endif
