@@ -1036,6 +1036,7 @@ const struct translation catalog_ja[] = {
 	{"no probe of this name is enrolled with this key and token", "このキーとトークンで登録された、この名前のプローブはありません"},
 	{"secret", "シークレット"},
 	{"is for channels in coordinator.yml; this one gets the alerts of its own organization", "coordinator.yml のチャネル専用です。このチャネルには自組織のアラートが届きます"},
+	{"only channels in coordinator.yml can have this key", "このキーを指定できるのは coordinator.yml のチャネルだけです"},
 	{"names a file on the coordinator's machine, which only channels in coordinator.yml may do%s", "コーディネーター上のファイルを指定できるのは coordinator.yml のチャネルだけです%s"},
 	{"'%.2s' is not an escape sequence; accepted: \\xHH for a byte, \\r, \\n, \\t, \\0, and \\\\ for a backslash", "'%.2s' はエスケープシーケンスではありません。指定できる値：\\xHH（1 バイト）、\\r、\\n、\\t、\\0、\\\\"},
 	{"has a character such as U+00FF; a byte is written in single quotes: '\\xff'", "U+00FF などの文字を含んでいます。バイトは一重引用符で '\\xff' と書きます"},

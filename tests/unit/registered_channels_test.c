@@ -360,6 +360,10 @@ static void test_refusals(void **state)
 			"channels[0].secret_file", "names a file on the coordinator's machine"},
 		{"{\"name\": \"x\", \"email\": {\"secret\": \"acme/hook\"}, \"ca_file\": \"/x\"}",
 			"channels[0].ca_file", "names a file on the coordinator's machine"},
+		{"{\"name\": \"x\", \"webhook\": {\"secret\": \"acme/hook\"}, \"headers\": {\"A\": \"b\"}}",
+			"channels[0].headers", "only channels in coordinator.yml"},
+		{"{\"name\": \"x\", \"webhook\": {\"secret\": \"acme/hook\"}, \"headers\": {\"secret\": \"acme/hook\"}}",
+			"channels[0].headers", "only channels in coordinator.yml"},
 		{"{\"name\": \"x\", \"webhook\": {\"secret\": \"acme/hook\"}, \"organizations\": "
 		 "[\"globex\"]}",
 			"channels[0].organizations", "for channels in coordinator.yml"},
