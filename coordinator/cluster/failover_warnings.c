@@ -85,7 +85,7 @@ static const char *find_sole_address(const struct url *url, const char *const *a
 	return n_on_host == 1 ? on_host : at_port;
 }
 
-/* If the door has an address for each coordinator, these are their public names. */
+/* door.addresses are not compared, because they may be several names of one load balancer. */
 static void check_url(
 	json_t *list, const struct coordinator_conf *conf, const struct members *members)
 {
@@ -95,9 +95,6 @@ static void check_url(
 	for (int i = 0; i < members->n; i++)
 		addresses[i] = members->one[i].run.address;
 	found = find_sole_address(&url, addresses, (size_t)members->n);
-	if (!found && conf->door_addresses.n == (size_t)members->n)
-		found = find_sole_address(&url, (const char *const *)conf->door_addresses.item,
-			conf->door_addresses.n);
 	if (found)
 		add_warning(list, RISK_URL, found,
 			json_sprintf(

@@ -147,7 +147,9 @@ static void warnings_name_their_coordinator(void **state UNUSED)
 		{URL("https://a:2"), "a:2", "", "url a:2 0;"},
 		{URL("https://a:3"), "a:2", "", ""},
 		{URL("https://[::1]:1"), "[::1]:1", "", "url [::1]:1 0;"},
-		{URL("https://one") "," DOOR("'one:443','two:443'"), "b:1", "", "url one:443 0;"},
+		/* Two names of a load balancer. */
+		{URL("https://one") "," DOOR("'one:443','two:443'"), "b:1", "", ""},
+		{URL("https://a") "," DOOR("'a:443','b:443'"), "b:1", "", "url a:1 0;"},
 		{PUBLIC "," DOOR("'q.example:443'"), "b:1", "", ""},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
