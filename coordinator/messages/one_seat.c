@@ -61,6 +61,12 @@ static const json_t *find_obstacle(const json_t *votes)
 	return NULL;
 }
 
+/* A probe that is only silent keeps its seat, and so has an entry in VOTES. */
+static bool has_no_probe(const json_t *votes)
+{
+	return json_is_array(votes) && json_array_size(votes) == 0;
+}
+
 char *one_seat_cause(const struct alert *alert, enum notification_language language)
 {
 	if (!one_seat_is_silent(alert))
@@ -72,6 +78,9 @@ char *one_seat_cause(const struct alert *alert, enum notification_language langu
 
 	if (code)
 		text = (ja ? reason_text_ja : reason_text_en)(reason_find(code));
+	else if (has_no_probe(votes))
+		text = ja ? "リージョンにチェックできるプローブがありません"
+			  : "its region has no probe that may check it";
 	json_decref(votes);
 	return mem_strdup(text);
 }
@@ -116,4 +125,6 @@ void one_seat_copy(json_t *entry, const json_t *document)
 		json_object_get(quorum, "seats"));
 	if (vote)
 		json_object_set_new(entry, "votes", json_pack("[o]", json_pick(vote, finding)));
+	else if (has_no_probe(json_object_get(document, "votes")))
+		json_object_set_new(entry, "votes", json_array());
 }

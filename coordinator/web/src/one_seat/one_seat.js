@@ -31,7 +31,7 @@ export function useSeats(seats) {
 /** Why the only seat has no result. @param {Votes} [votes] */
 export function silenceWords(votes) {
   const refusal = votes?.find((v) => v.fate === 'excluded' && v.verdict === 'none');
-  return (lang.value === 'ja' && refusal?.ja) || refusal?.detail || t('silent_probe');
+  return (lang.value === 'ja' && refusal?.ja) || refusal?.detail || t(votes?.length === 0 ? 'no_probe_may_check' : 'silent_probe');
 }
 
 /** The parts of reasons that coordinator/messages/one_seat.c rewords for messages. @type {[RegExp, string][]} */

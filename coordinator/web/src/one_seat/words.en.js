@@ -20,5 +20,6 @@ export default {
   one_editor_where: 'Regions and confirmation',
   one_editor_checked: '{n} of {of} {of|check|checks} succeeded with these settings.',
   silent_probe: 'the probe sends no results',
+  no_probe_may_check: 'its region has no probe that may check it',
   more_regions: 'With probes in two more regions, one network fault could neither cause a false alert nor stop the checks.',
 };

@@ -20,5 +20,6 @@ export default {
   one_editor_where: 'リージョンと再確認',
   one_editor_checked: 'この設定でのチェックは {of} 回中 {n} 回成功しました。',
   silent_probe: 'プローブから結果が届きません',
+  no_probe_may_check: 'リージョンにチェックできるプローブがありません',
   more_regions: 'あと 2 つのリージョンにプローブを置くと、1 か所のネットワーク障害による誤報やチェックの中断を防げます。',
 };
