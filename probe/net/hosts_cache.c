@@ -7,12 +7,6 @@
 
 #define KEPT_MAX_BYTES 65536
 
-bool file_is_unchanged(const struct stat *a, const struct stat *b)
-{
-	return a->st_ino == b->st_ino && a->st_dev == b->st_dev && a->st_size == b->st_size &&
-	       a->st_mtim.tv_sec == b->st_mtim.tv_sec && a->st_mtim.tv_nsec == b->st_mtim.tv_nsec;
-}
-
 bool hosts_cache_may_have(struct hosts_cache *c, const char *path, const char *host)
 {
 	struct stat now;

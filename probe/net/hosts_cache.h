@@ -21,7 +21,5 @@ struct hosts_cache {
 /* Returns false if the file at PATH, as it is now, does not have HOST. */
 bool hosts_cache_may_have(struct hosts_cache *c, const char *path, const char *host);
 void hosts_cache_clear(struct hosts_cache *c);
-/* Whether A and B are one file that has not changed in between. */
-bool file_is_unchanged(const struct stat *a, const struct stat *b);
 
 #endif

@@ -23,6 +23,7 @@
 #include "probe/net/net.h"
 #include "probe/net/resolver_channel.h"
 #include "probe/net/waits.h"
+#include "proto/base/file.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"

@@ -6,6 +6,8 @@
 
 #include "proto/base/buf.h"
 
+#include <stdbool.h>
+#include <sys/stat.h>
 #include <sys/types.h>
 
 /* Both append to INTO up to the end of the file, and return 0 or -1. EFBIG: the limit of INTO is
@@ -41,5 +43,9 @@ MUST_CHECK int file_create(const char *path, const void *data, size_t size_bytes
 /* Writes over the beginning of PATH, neither atomically nor durably, and creates it if necessary.
  * On most file systems this works on a full disk, if the file does not grow. */
 MUST_CHECK int file_overwrite(const char *path, const void *data, size_t size_bytes, mode_t mode);
+
+/* Whether A and B describe the same version of a file. A new mode or owner counts as a change,
+ * because it can make the file readable. */
+bool file_is_unchanged(const struct stat *a, const struct stat *b);
 
 #endif
