@@ -15,6 +15,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define RESEND_MS 1000
@@ -197,9 +198,34 @@ static void report_control(struct doctor *d)
 	}
 }
 
+/* Root can read every file, so for another user's probe the mode has to decide. */
+static bool may_probe_read(const struct doctor *d, const char *path)
+{
+	struct stat st;
+	if (stat(path, &st) == -1)
+		return errno != EACCES || geteuid() != d->owner;
+	if (geteuid() == d->owner)
+		return access(path, R_OK) == 0;
+	return d->owner == 0 || (st.st_mode & (st.st_uid == d->owner                ? S_IRUSR
+						      : st.st_gid == d->owner_group ? S_IRGRP
+										    : S_IROTH));
+}
+
+static void examine_resolv_conf(struct doctor *d)
+{
+	const char *path = d->options->resolv_conf ? d->options->resolv_conf : "/etc/resolv.conf";
+	if (may_probe_read(d, path))
+		return;
+	doctor_add_finding(d, d->conf.name_servers.n ? MARK_WARN : MARK_FAIL, "dns",
+		"%s cannot be read by user %s, so the probe does not use its name servers", path,
+		d->owner_name);
+	doctor_advise(d, "chmod a+r %s", path);
+}
+
 void doctor_dns_report(struct doctor *d)
 {
 	int good = 0;
+	examine_resolv_conf(d);
 	for (int i = 0; i < d->n_servers; i++)
 		good += has_valid_response(&d->servers[i]);
 	for (int i = 0; i < d->n_servers; i++)

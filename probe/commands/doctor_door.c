@@ -375,10 +375,10 @@ static void report_probe_state(const struct visit *v)
 		{"drained", MARK_NOTE, "accepted; the probe is drained, so it gets no checks",
 			"quorate probe undrain %s, when the maintenance is over"},
 		{"never-seen", MARK_NOTE, "accepted; the probe has not connected yet",
-			"start it: systemctl start quorate-probe; its log: journalctl -u "
+			"start or restart it: systemctl restart quorate-probe; its log: journalctl -u "
 			"quorate-probe"},
 		{"lost", MARK_WARN, "accepted; but the probe is no longer connected",
-			"start it: systemctl restart quorate-probe; its log: journalctl -u "
+			"start or restart it: systemctl restart quorate-probe; its log: journalctl -u "
 			"quorate-probe"},
 		{"excluded", MARK_WARN, "accepted; but the results of this probe are not votes",
 			"on the coordinator, quorate probe show %s gives the reason"},

@@ -73,7 +73,7 @@ def test_doctor(lab):
     lab.regions(c, ["tokyo"])
     p = joined_probe(lab, c)
     found, _ = doctor(p, status=0)
-    check("systemctl start" in found["token", "note"][0], f"before its start: {found}")
+    check("systemctl restart" in found["token", "note"][0], f"before its start: {found}")
     p.start()
     lab.wait_connected(c, p)
     m = lab.monitor(c, "web", "tcp", f"127.0.0.1:{c.port}", quorum={"seats": 1})

@@ -423,7 +423,7 @@ static void what_the_door_knows_is_told(void **state)
 		{"voting", 60500, "clock", "fail", "60.5 s behind", "certificates"},
 		{"voting", -60500, "clock", "fail", "60.5 s ahead of", "certificates"},
 		{"lost", 0, "token", "warn", "no longer connected", "systemctl restart"},
-		{"never-seen", 0, "token", "note", "has not connected", "systemctl start"},
+		{"never-seen", 0, "token", "note", "has not connected", "systemctl restart"},
 		{"drained", 0, "token", "note", "drained", "quorate probe undrain tokyo-1"},
 		{"twins", 0, "token", "fail", "two programs", "quorate probe token tokyo-1"},
 		{"of tomorrow", 0, "token", "ok", "accepted", NULL},
