@@ -15,7 +15,8 @@
 #include "probe/conf/bounds.h"
 #include "probe/tls/certs.h"
 #include "probe/engine/check.h"
-#include "probe/conf/join_state.h"
+#include "probe/conf/enrolment.h"
+#include "probe/conf/reload_file.h"
 #include "probe/engine/browsers.h"
 #include "probe/programs/programs.h"
 #include "probe/engine/curl_memory.h"
@@ -46,6 +47,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #define STOP_MS 1000 /* time for delivering the last results */
 
@@ -56,47 +58,6 @@ static void learn_cb(void *arg, const struct sockaddr *address)
 {
 	struct daemon *d = arg;
 	policy_learn(&d->policy, address);
-}
-
-/* Anchors replace the test of the line. */
-static void set_self_test(struct daemon *d)
-{
-	anchors_set(d->anchors, &d->conf.anchors);
-	connectivity_guard_enable(d->connectivity_guard, !anchors_suffice(d->anchors));
-}
-
-static void reload(struct daemon *d)
-{
-	struct probe_conf wanted;
-	char why[TOKEN_WHY_SIZE] = "the file has errors";
-	if (probe_conf_reload(d->conf_path, d->enrolment != NULL, &wanted) ||
-		(d->enrolment ? enrolment_complete(d->enrolment, &wanted, why)
-			      : join_state_complete(&wanted, why))) {
-		log_error("probe.conf note=\"not changed\" error=%s", log_quote(why));
-		schema_clear(&probe_conf_schema, &wanted);
-		return;
-	}
-	probe_conf_keep(&wanted, &d->conf);
-	int64_t spool_max_bytes = d->conf.spool_max_bytes;
-	schema_clear(&probe_conf_schema, &d->conf);
-	d->conf = wanted;
-	log_set_level((enum log_level)d->conf.log_level);
-	bounds_policy(&d->conf, &d->policy);
-	struct engine_limits limits = bounds_limits(&d->conf);
-	limits.memory_bytes = memory_for_checks(
-		d->memory_limit_bytes, d->schedule ? schedule_count(d->schedule) : 0);
-	engine_set_limits(d->engine, &limits);
-	resolver_set_servers(engine_resolver(d->engine), &d->conf.name_servers);
-	programs_set(d->programs, &d->conf.programs, d->conf.programs_at_once);
-	browsers_set(engine_browsers(d->engine), d->conf.browser_socket, d->conf.browsers_at_once);
-	if (d->schedule)
-		schedule_set_min_interval(d->schedule, d->conf.min_interval_ms);
-	set_self_test(d);
-	agent_set_results_max(d->agent, d->conf.results_max);
-	if (spool_max_bytes != d->conf.spool_max_bytes)
-		agent_set_spool_max(d->agent, d->conf.spool_max_bytes);
-	agent_renew(d->agent); /* tells the coordinator what the probe allows now */
-	log_info("probe.conf note=\"read again\"");
 }
 
 /* ---- signals, and reports to the service manager */
@@ -134,7 +95,7 @@ static void reload_cb(void *arg, int signal)
 	if (d->stopping || !d->agent)
 		return;
 	service_reloading();
-	reload(d);
+	daemon_reload(d);
 	service_reloaded(&d->service);
 }
 
@@ -142,20 +103,28 @@ static void tick_cb(void *arg)
 {
 	struct daemon *d = arg;
 	daemon_detect_clock_jump(d);
+	daemon_notice_changes(d);
 	timer_set(&d->tick, CLOCK_JUMP_TICK_MS);
 }
 
 /* ---- start and end */
 
-static int open_parts(struct daemon *d)
+static int read_token(struct daemon *d)
 {
-	char why[TOKEN_WHY_SIZE];
-	if (d->enrolment) {
-		d->token = mem_strdup(d->enrolment->token);
-	} else if (token_read(d->conf.token_file, &d->token, why)) {
+	char why[TOKEN_WHY_SIZE], *token = NULL;
+	if (!d->enrolment && token_read(d->conf.token_file, &token, why)) {
 		log_error("probe.token error=%s", log_quote(why));
 		return -1;
 	}
+	snprintf(d->token, sizeof d->token, "%s", d->enrolment ? d->enrolment->token : token);
+	mem_free_secret(token);
+	return 0;
+}
+
+static int open_parts(struct daemon *d)
+{
+	if (read_token(d))
+		return -1;
 	/* The wait is for a predecessor that is still stopping. An enrolled probe has a new name at each start. */
 	if (!d->enrolment && instance_lock_acquire(&d->conf, d->token, 2 * STOP_MS))
 		return -1;
@@ -189,6 +158,7 @@ static int open_parts(struct daemon *d)
 		.token = d->token,
 		.software = version_of_probe,
 		.host = host_id(),
+		.reload = &d->reload,
 		.report_address = d->conf.report_address,
 		.orders_address = d->conf.orders_address,
 		.results_max = d->conf.results_max,
@@ -218,7 +188,7 @@ static int open_parts(struct daemon *d)
 		.arg = d};
 	d->connectivity_guard = connectivity_guard_new(
 		d->loop, engine_resolver(d->engine), d->conf.state_dir, &line);
-	set_self_test(d);
+	daemon_set_self_test(d);
 	return 0;
 }
 
@@ -235,7 +205,9 @@ static void close_parts(struct daemon *d)
 	agent_close(d->agent);
 	uplinks_close(d->uplinks);
 	policy_clear(&d->policy);
-	mem_free_secret(d->token);
+	explicit_bzero(d->token, sizeof d->token);
+	mem_free_secret(d->noticed_token);
+	schema_clear(&reload_state_schema, &d->reload);
 	schema_clear(&probe_conf_schema, &d->conf);
 }
 
@@ -306,13 +278,16 @@ static void dump_no_core(void)
 		log_warning("probe.core_files error=%s", log_quote(strerror(errno)));
 }
 
-int daemon_run(const char *conf_path, struct probe_conf *take, struct enrolment *enrolment)
+int daemon_run(const char *conf_path, struct probe_conf *take, struct enrolment *enrolment,
+	bool is_outdated)
 {
 	struct daemon *d = mem_alloc(sizeof *d);
 	int status = 1;
 	d->conf_path = conf_path;
 	d->conf = *take;
 	d->enrolment = enrolment;
+	d->has_conf_file = access(conf_path, F_OK) == 0;
+	d->reload.refused = is_outdated;
 	*take = (struct probe_conf){0};
 	d->loop = loop_new();
 	(void)journal_attach();
@@ -323,7 +298,9 @@ int daemon_run(const char *conf_path, struct probe_conf *take, struct enrolment 
 		log_info("probe.started name=%s version=%s", log_quote(d->conf.name),
 			version_of_build);
 		rootless_warn();
+		reload_file_write(d->conf.state_dir, &d->reload);
 		loop_run(d->loop);
+		reload_file_write(d->conf.state_dir, NULL);
 		enroller_leave(d->enroller);
 		unwatch(d);
 		log_info("probe.stopped");

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
-/* The state of the running probe, which daemon.c, daemon_checks.c and daemon_requests.c share. */
+/* The state of the running probe, which daemon.c and the files daemon_*.c share. */
 #ifndef QUORATE_PROBE_DAEMON_INTERNAL_H
 #define QUORATE_PROBE_DAEMON_INTERNAL_H
 
 #include "probe/clock_jump.h"
 #include "probe/conf/conf.h"
+#include "probe/conf/token.h"
 #include "probe/engine/check.h"
 #include "probe/engine/schedule.h"
 #include "probe/engine/tracer.h"
@@ -20,7 +21,12 @@
 struct daemon {
 	const char *conf_path;
 	struct probe_conf conf;
-	char *token;
+	bool has_conf_file; /* the file has existed during this run */
+	struct reload_state reload;
+	/* The link borrows the token, so a new one replaces it in place. */
+	char token[TOKEN_MAX_BYTES + 1];
+	char *noticed_token;  /* the last other token that was seen in the file; NULL: none */
+	int64_t notice_at_ms; /* the next time to look for changes */
 	struct enrolment *enrolment; /* NULL: the probe was registered */
 	struct enroller *enroller;
 	bool failed; /* the process exits with status 1 */
@@ -61,6 +67,12 @@ bool daemon_is_reliable_cb(void *arg, const struct result *r);
 void daemon_self_test_cb(void *arg);
 void daemon_late_cb(void *arg, const struct job *job, int64_t waited_us);
 void daemon_drop_cb(void *arg, const struct id *monitor);
+
+/* ---- daemon_reload.c */
+void daemon_reload(struct daemon *d);
+void daemon_set_self_test(struct daemon *d);
+/* Looks for a new token and a new permission to ping, at most every few seconds. */
+void daemon_notice_changes(struct daemon *d);
 
 /* ---- daemon_requests.c */
 void daemon_traced_cb(void *arg, struct trace *found);

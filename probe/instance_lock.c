@@ -18,6 +18,8 @@
 
 #define PAUSE_MAX_MS 100
 
+static int held_fd = -1;
+
 static off_t offset_of(const char *name, const char *token)
 {
 	unsigned char digest[SHA256_DIGEST_LENGTH];
@@ -67,5 +69,8 @@ int instance_lock_acquire(const struct probe_conf *conf, const char *token, int 
 		(void)poll(NULL, 0, pause_ms);
 		wait_ms -= pause_ms;
 	}
+	if (held_fd != -1)
+		close(held_fd);
+	held_fd = fd;
 	return 0;
 }

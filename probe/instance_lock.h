@@ -7,7 +7,8 @@
 #include "probe/conf/conf.h"
 
 /*
- * Acquires the lock for the name in CONF and TOKEN, and keeps it until the process ends. Returns -1
+ * Acquires the lock for the name in CONF and TOKEN, and keeps it until the process ends or
+ * acquires another one. Returns -1
  * after logging why if another process still has it after WAIT_MS. Otherwise returns 0, also if the
  * file system has no locks.
  */

@@ -12,6 +12,7 @@
 #include "probe/commands/check_command.h"
 #include "probe/conf/token.h"
 #include "probe/programs/helper.h"
+#include "probe/programs/program.h"
 #include "probe/selftest/placeholder.h"
 #include "probe/wait_for_join.h"
 #include "proto/base/args.h"
@@ -222,16 +223,19 @@ static int run_enrolled(const struct options *o, struct probe_conf *conf)
 		return EXIT_USAGE;
 	}
 	return o->check_only ? check_config(o->path, conf, false)
-			     : daemon_run(o->path, conf, o->enrolment);
+			     : daemon_run(o->path, conf, o->enrolment, false);
 }
 
 static int run(const struct options *o, struct probe_conf *conf)
 {
 	char why[TOKEN_WHY_SIZE];
+	bool is_outdated = false;
 	if (o->join)
 		return join_run(conf, &o->joining);
-	if (o->check_only)
+	if (o->check_only) {
 		placeholder_warn(stderr, o->path, &conf->anchors);
+		program_warn_of_unusable(stderr, o->path, &conf->programs);
+	}
 	if (o->enrolment)
 		return run_enrolled(o, conf);
 	if (o->wait && !wait_for_join_is_over(conf)) {
@@ -239,7 +243,7 @@ static int run(const struct options *o, struct probe_conf *conf)
 			printf("%s: ok; this machine has not joined yet\n", o->path);
 			return EXIT_SUCCESS;
 		}
-		if (wait_for_join_run(o->path, o->joining.file, conf))
+		if (wait_for_join_run(o->path, o->joining.file, conf, &is_outdated))
 			return EXIT_SUCCESS;
 	}
 	if (join_state_complete(conf, why)) {
@@ -247,7 +251,8 @@ static int run(const struct options *o, struct probe_conf *conf)
 			conf->name ? "" : ":1:1: ", why);
 		return EXIT_USAGE;
 	}
-	return o->check_only ? check_config(o->path, conf, true) : daemon_run(o->path, conf, NULL);
+	return o->check_only ? check_config(o->path, conf, true)
+			     : daemon_run(o->path, conf, NULL, is_outdated);
 }
 
 /* Runs `check`, which may follow after -c FILE. All other words belong to it. Returns -1 if the

@@ -7,6 +7,7 @@
 #include "probe/conf/join_state.h"
 #include "probe/conf/token.h"
 #include "proto/base/clock.h"
+#include "proto/base/file.h"
 #include "proto/base/log.h"
 #include "proto/base/log_switch.h"
 #include "proto/base/loop.h"
@@ -31,6 +32,8 @@ struct waiting {
 	pid_t join;            /* the running attempt; 0: none */
 	int64_t pause_ms, again_at_ms;
 	struct probe_conf *conf;
+	struct stat seen, read; /* the file at the last poll, and when it was last read */
+	bool refused;           /* it had errors then */
 	struct loop *loop;
 	struct timer poll_timer;
 	struct service service;
@@ -99,16 +102,47 @@ static void end_join(struct waiting *w)
 		;
 }
 
+/* ---- waiting */
+
+static void read_conf(struct waiting *w)
+{
+	struct probe_conf fresh;
+	w->refused = probe_conf_reload(w->path, true, &fresh) == -1;
+	if (w->refused)
+		return;
+	schema_clear(&probe_conf_schema, w->conf);
+	*w->conf = fresh;
+	log_set_level((enum log_level)fresh.log_level);
+}
+
+/*
+ * The file is usually edited between installation and `join`, and says where the token will be.
+ * Returns false if it has changed since the last poll, because an editor may still be writing it.
+ */
+static bool follow_conf(struct waiting *w)
+{
+	struct stat now;
+	if (stat(w->path, &now) == -1)
+		return true;
+	bool is_settled = file_is_unchanged(&now, &w->seen);
+	w->seen = now;
+	if (is_settled && !file_is_unchanged(&now, &w->read)) {
+		w->read = now;
+		read_conf(w);
+	}
+	return is_settled;
+}
+
 static void poll_cb(void *arg)
 {
 	struct waiting *w = arg;
 	bool joining = is_joining(w);
-	if (!joining && wait_for_join_is_over(w->conf)) {
+	if (follow_conf(w) && !joining && wait_for_join_is_over(w->conf)) {
 		loop_stop(w->loop);
 		return;
 	}
 	if (!joining && w->join_file && clock_now_ms() >= w->again_at_ms &&
-		!is_missing(w->join_file))
+		!wait_for_join_is_over(w->conf) && !is_missing(w->join_file))
 		start_join(w);
 	timer_set(&w->poll_timer, POLL_MS);
 }
@@ -124,14 +158,9 @@ static void stop_cb(void *arg, int signal)
 static void reload_cb(void *arg, int signal)
 {
 	struct waiting *w = arg;
-	struct probe_conf fresh;
 	(void)signal;
 	service_reloading();
-	if (probe_conf_reload(w->path, true, &fresh) == 0) {
-		schema_clear(&probe_conf_schema, w->conf);
-		*w->conf = fresh;
-		log_set_level((enum log_level)fresh.log_level);
-	}
+	read_conf(w);
 	service_reloaded(&w->service);
 }
 
@@ -142,13 +171,15 @@ static void status_cb(void *arg, char text[SERVICE_STATUS_SIZE])
 		"waiting to join: 'quorate-probe join' reads the line that 'quorate probe add' prints");
 }
 
-int wait_for_join_run(const char *path, const char *join_file, struct probe_conf *conf)
+int wait_for_join_run(
+	const char *path, const char *join_file, struct probe_conf *conf, bool *is_outdated)
 {
 	struct waiting w = {.path = path,
 		.join_file = join_file,
 		.pause_ms = PAUSE_MIN_MS,
 		.conf = conf,
 		.loop = loop_new()};
+	(void)stat(path, &w.seen);
 	if (join_file)
 		log_info(
 			"probe.waiting file=%s detail=\"the line that 'quorate probe add' prints belongs in this file\"",
@@ -174,5 +205,6 @@ int wait_for_join_run(const char *path, const char *join_file, struct probe_conf
 	loop_signal_stop(&w.on_hup);
 	log_switch_stop(&w.log_switch);
 	loop_free(w.loop);
+	*is_outdated = w.refused;
 	return w.status;
 }

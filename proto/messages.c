@@ -68,6 +68,8 @@ static const struct field hello_fields[] = {
 	 .doc = "A salted hash of the kernel's boot id, equal for the probes of one host. Without it, the host is unknown."},
 	{.name = "capabilities", .type = FIELD_OBJECT, .offset = offsetof(struct hello, capabilities),
 	 .sub = &capabilities_schema, .doc = "What the probe can and is willing to do."},
+	{.name = "reload", .type = FIELD_OBJECT, .offset = offsetof(struct hello, reload), .sub = &reload_state_schema,
+	 .doc = "What the probe has not taken over from its configuration file. It is only shown. Without it, nothing is pending."},
 };
 
 const struct schema hello_schema = {

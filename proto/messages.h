@@ -14,6 +14,7 @@
 #include "proto/schema/schema.h"
 #include "proto/capabilities.h"
 #include "proto/picture.h"
+#include "proto/reload_state.h"
 #include "proto/trace.h"
 #include "quorate/monitor.h"
 #include "quorate/result.h"
@@ -46,6 +47,7 @@ struct hello {
 	char *software; /* "quorate-probe/0.1.0" */
 	char *host;     /* equal for the probes of one host; NULL: unknown */
 	struct capabilities capabilities;
+	struct reload_state reload;
 };
 
 struct welcome {

@@ -5,6 +5,7 @@
 
 #include "probe/conf/enrolment.h"
 #include "probe/conf/join_state.h"
+#include "probe/conf/reload_file.h"
 #include "probe/conf/token.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
@@ -278,6 +279,27 @@ static void examine_bounds(struct doctor *d)
 	free(types);
 }
 
+/* ---- what the running probe has not taken over; as notes, which keep the exit status */
+
+static void examine_reload(struct doctor *d)
+{
+	struct reload_state state;
+	reload_file_read(d->conf.state_dir, &state);
+	if (state.refused) {
+		doctor_add_finding(d, MARK_NOTE, "reload",
+			"the running probe refused its last reload, and uses an earlier configuration");
+		doctor_advise(d, "systemctl reload quorate-probe");
+	}
+	if (state.needs_restart.n > 0) {
+		char *keys = strings_join(&state.needs_restart, ", ");
+		doctor_add_finding(d, MARK_NOTE, "reload",
+			"the running probe needs a restart to apply %s", keys);
+		doctor_advise(d, "systemctl restart quorate-probe");
+		free(keys);
+	}
+	schema_clear(&reload_state_schema, &state);
+}
+
 void doctor_conf_report(struct doctor *d)
 {
 	examine_conf_file(d);
@@ -293,4 +315,5 @@ void doctor_conf_report(struct doctor *d)
 	examine_proxy_password(d);
 	examine_allow(d);
 	examine_bounds(d);
+	examine_reload(d);
 }

@@ -279,7 +279,7 @@ int join_run(const struct probe_conf *conf, const struct join_options *options)
 			conf->token_file,
 			j.in_place
 				? ""
-				: " A waiting probe starts automatically; one that was already running needs a restart.");
+				: " A waiting probe starts automatically; a running one needs a restart only for another name or coordinator.");
 	mem_free_secret(j.token);
 	free(j.pending);
 	join_string_clear(&j.string);

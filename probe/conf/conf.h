@@ -64,8 +64,11 @@ MUST_CHECK int probe_conf_reload(const char *path, bool missing_ok, struct probe
 MUST_CHECK int probe_conf_load_to(
 	const char *path, bool missing_ok, struct probe_conf *conf, FILE *out);
 /* After a reload, resets the keys of WANTED that a running probe cannot change to their current
- * values in NOW. Logs a warning for each change that needs a restart. */
-void probe_conf_keep(struct probe_conf *wanted, struct probe_conf *now);
+ * values in NOW. Logs the keys that need a restart, and puts only them into NEEDS_RESTART. */
+void probe_conf_keep(
+	struct probe_conf *wanted, struct probe_conf *now, struct strings *needs_restart);
+/* Whether A and B are the same probe of the same coordinator, so that a token of A is one of B. */
+bool probe_conf_same_identity(const struct probe_conf *a, const struct probe_conf *b);
 extern const struct schema door_address_schema; /* of the part `coordinator:` alone */
 
 #endif

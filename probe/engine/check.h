@@ -326,5 +326,7 @@ void engine_set_programs(struct engine *engine, struct programs *programs);
 struct programs *engine_programs(const struct engine *engine);
 /* Whether this process may send pings to addresses of FAMILY (AF_INET, AF_INET6). */
 bool engine_can_ping(const struct engine *engine, int family);
+/* Uses a permission to ping that was granted after the start. Returns whether there is one. */
+bool engine_retry_ping(struct engine *engine);
 
 #endif

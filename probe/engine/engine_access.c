@@ -127,3 +127,8 @@ bool engine_can_ping(const struct engine *engine, int family)
 {
 	return pinger_works(engine->pinger, family);
 }
+
+bool engine_retry_ping(struct engine *engine)
+{
+	return pinger_retry(engine->pinger, engine->loop);
+}

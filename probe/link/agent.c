@@ -93,6 +93,8 @@ static void send_hello(struct agent *a)
 	hello.software = mem_strdup(a->config.software);
 	mem_set(&hello.host, a->config.host);
 	a->hooks.capabilities(a->hooks.arg, &hello.capabilities);
+	if (a->config.reload)
+		hello.reload = *a->config.reload;
 	size_t size_bytes = 0;
 	char *text = message_encode(MESSAGE_HELLO, &hello, &size_bytes);
 	free(hello.probe);
@@ -372,6 +374,12 @@ void agent_renew(struct agent *a)
 		begin_session(a, 0, "capabilities changed");
 }
 
+void agent_retry(struct agent *a)
+{
+	a->attempts = a->silences = 0;
+	begin_session(a, 0, "new token");
+}
+
 void agent_set_results_max(struct agent *a, int64_t results_max)
 {
 	backlog_set_max(&a->backlog, results_max);
@@ -381,8 +389,6 @@ void agent_set_spool_max(struct agent *a, int64_t max_bytes)
 {
 	if (a->spool && max_bytes > 0)
 		spool_set_max(a->spool, max_bytes);
-	else
-		log_warning("probe.conf key=spool_max note=\"takes effect at the next start\"");
 }
 
 void agent_age(struct agent *a, int64_t gap_ms)

@@ -15,7 +15,8 @@ struct agent;
 
 struct agent_config { /* borrowed as long as the agent exists */
 	const char *probe, *token, *software;
-	const char *host; /* see host_id.h; NULL: unknown */
+	const char *host;                  /* see host_id.h; NULL: unknown */
+	const struct reload_state *reload; /* sent with each hello; NULL: nothing is pending */
 	const char *report_address, *orders_address;
 	int64_t results_max;
 	const char *state_dir;   /* the directory of the spool */
@@ -64,6 +65,8 @@ void agent_send_picture(struct agent *a, struct picture *take);
 void agent_forget(struct agent *a, const struct id *monitor);
 /* The capabilities have changed: opens a new session. */
 void agent_renew(struct agent *a);
+/* The token has changed: opens a new session without waiting for the end of a pause. */
+void agent_retry(struct agent *a);
 void agent_set_self_test(struct agent *a, enum self_test state); /* sent with each report */
 void agent_set_results_max(struct agent *a, int64_t results_max);
 /* Changes the size limit of the spool. Enabling or disabling the spool requires a restart. */

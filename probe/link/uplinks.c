@@ -137,3 +137,19 @@ void uplinks_find_active(struct uplinks *u)
 {
 	scout_search(u->scout, uplink_address(u->uplink[LINK_REPORT]));
 }
+
+void uplinks_retry(struct uplinks *u)
+{
+	for (int i = 0; i < LINK_STREAM_COUNT; i++)
+		uplink_move(u->uplink[i], uplink_address(u->uplink[i]));
+}
+
+void uplinks_reread_password(struct uplinks *u)
+{
+	char *old = u->password;
+
+	if (!old || read_password(u, u->dial.coordinator->proxy_password_file) == -1)
+		return;
+	u->dial.proxy_password = u->password;
+	mem_free_secret(old);
+}

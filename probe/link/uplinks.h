@@ -31,5 +31,9 @@ void uplinks_find_active(struct uplinks *u);
 const char *uplinks_working_address(const struct uplinks *u);
 /* To be called after the addresses in CONF may have changed. */
 void uplinks_relist(struct uplinks *u);
+/* The token has changed: streams without a connection dial at once. */
+void uplinks_retry(struct uplinks *u);
+/* Reads the proxy's password again. If that fails, the reason is logged, and the old one stays. */
+void uplinks_reread_password(struct uplinks *u);
 
 #endif

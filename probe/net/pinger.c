@@ -436,6 +436,9 @@ static void channel_open(struct ping_channel *c, struct loop *loop, int family)
 	c->family = family;
 	c->fd = pinger_socket(family, &c->raw);
 	if (c->fd == -1) {
+		if (c->is_denied)
+			return;
+		c->is_denied = errno == EPERM || errno == EACCES;
 		log_info("ping.unavailable family=%s error=%s hint=\"net.ipv4.ping_group_range or "
 			 "CAP_NET_RAW\"",
 			family == AF_INET6 ? "ipv6" : "ipv4", log_quote(strerror(errno)));
@@ -465,6 +468,22 @@ struct pinger *pinger_new(struct loop *loop)
 	channel_open(&pinger->v4, loop, AF_INET);
 	channel_open(&pinger->v6, loop, AF_INET6);
 	return pinger;
+}
+
+static bool channel_retry(struct ping_channel *c, struct loop *loop)
+{
+	if (c->fd != -1 || !c->is_denied)
+		return false;
+	channel_open(c, loop, c->family);
+	if (c->fd != -1)
+		log_info("ping.available family=%s", c->family == AF_INET6 ? "ipv6" : "ipv4");
+	return c->fd != -1;
+}
+
+bool pinger_retry(struct pinger *pinger, struct loop *loop)
+{
+	bool v4 = channel_retry(&pinger->v4, loop), v6 = channel_retry(&pinger->v6, loop);
+	return v4 || v6;
 }
 
 void pinger_free(struct pinger *pinger)

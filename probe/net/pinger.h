@@ -30,6 +30,8 @@ struct pinger;
 struct pinger *pinger_new(struct loop *loop);
 void pinger_free(struct pinger *pinger);
 bool pinger_works(const struct pinger *pinger, int family);
+/* Opens the sockets for which the permission was missing. Returns whether one is new. */
+bool pinger_retry(struct pinger *pinger, struct loop *loop);
 /* Whether this machine has dropped replies since SINCE_US because they were not read in time. A
  * missing reply is then no loss of the network. */
 bool pinger_overflowed(struct pinger *pinger, int family, int64_t since_us);

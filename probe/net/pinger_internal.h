@@ -63,6 +63,7 @@ struct out_packet {
 };
 
 struct ping_channel {
+	bool is_denied; /* the first attempt to open the socket lacked the permission */
 	/* One watches `fd`. The other one is zeroed, or has the socket that pinger_renew() has
 	 * replaced. */
 	struct loop_fd watch[2];

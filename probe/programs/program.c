@@ -11,9 +11,12 @@
 #include "proto/base/pattern.h"
 #include "proto/monitor/monitor.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #define COMMAND_MAX      64   /* words of a command */
 #define WORD_MAX_BYTES   4096 /* of a word that is filled in */
@@ -252,4 +255,30 @@ int program_make_command(const struct program *p, const struct program_values *v
 		}
 	}
 	return 0;
+}
+
+/* ---- for --check-config */
+
+/* Why FILE cannot be executed; NULL: it can. */
+static const char *find_obstacle(const char *file)
+{
+	struct stat st;
+	if (stat(file, &st) == -1)
+		return strerror(errno);
+	if (!S_ISREG(st.st_mode))
+		return "not a regular file";
+	return access(file, X_OK) == -1 ? "not executable" : NULL;
+}
+
+void program_warn_of_unusable(FILE *out, const char *path, const struct list *programs)
+{
+	const struct program *all = programs->item;
+	for (size_t i = 0; i < programs->n; i++) {
+		const char *file = all[i].command.item[0];
+		const char *obstacle = strchr(file, '{') ? NULL : find_obstacle(file);
+		if (obstacle)
+			fprintf(out,
+				"%s: warning: programs[%zu].command: %s: %s; checks with '%s' cannot run until this is an executable file\n",
+				path, i, file, obstacle, all[i].name);
+	}
 }

@@ -10,6 +10,8 @@
 #include "quorate/limits.h"
 #include "quorate/list.h"
 
+#include <stdio.h>
+
 struct program {
 	char *name;
 	/* The path and the arguments. {NAME} is a placeholder that a monitor fills in. */
@@ -21,6 +23,9 @@ extern const struct schema program_schema;
 
 /* Returns the item of PROGRAMS (struct program) called NAME, or NULL. */
 const struct program *program_find(const struct list *programs, const char *name);
+
+/* Warns on OUT of each of PROGRAMS that cannot be executed. PATH is that of probe.yml. */
+void program_warn_of_unusable(FILE *out, const char *path, const struct list *programs);
 
 /* The values that a monitor supplies for the placeholders. */
 struct program_values {

@@ -108,7 +108,7 @@ static void a_stop_at_the_end_of_the_wait_reaches_the_daemon(void **state)
 	(void)state;
 	load(&conf, "tokyo-1");
 	put(token, "x\n");
-	assert_int_equal(wait_for_join_run(file, joined, &conf), 0);
+	assert_int_equal(wait_for_join_run(file, joined, &conf, &(bool){false}), 0);
 	raise(SIGTERM);
 	struct loop *loop = loop_new();
 	loop_signal_start(&term, loop, SIGTERM, stop_loop, loop);
