@@ -97,6 +97,8 @@ struct coordinator_conf {
 	struct list channels;      /* of struct channel_conf */
 	struct list heartbeats;    /* of struct deadman_conf */
 	struct receivers_conf receivers;
+	/* This is no key: it lists those that have kept their running values at a reload. */
+	struct strings needs_restart;
 };
 
 extern const struct schema coordinator_conf_schema;
@@ -109,10 +111,13 @@ MUST_CHECK int coordinator_conf_load(
  * effect, and success includes coordinator_conf_keep_fixed(); otherwise it is NULL. */
 MUST_CHECK int coordinator_conf_load_to(const char *path, bool missing_ok,
 	struct coordinator_conf *conf, struct coordinator_conf *running, FILE *out);
-/* Exchanges the values of the keys that need a restart, and logs those that differ. WANTED then has to replace RUNNING. */
+/* Exchanges the values of the keys that need a restart, and logs and lists those that differ. WANTED then has to replace RUNNING. */
 void coordinator_conf_keep_fixed(struct coordinator_conf *wanted, struct coordinator_conf *running);
 /* Logs that KEY needs a restart, if its values differ. */
 void coordinator_conf_warn_of_restart(const char *key, const char *now, const char *wanted);
+/* Warns on OUT of each secret file that cannot be used. PATH is that of coordinator.yml. */
+void coordinator_conf_warn_of_files(
+	FILE *out, const char *path, const struct coordinator_conf *conf);
 void coordinator_conf_clear(struct coordinator_conf *conf);
 /* Puts what the channels of organizations may contact into OUT, whose old content is cleared. */
 void coordinator_conf_policy(const struct coordinator_conf *conf, struct policy *out);

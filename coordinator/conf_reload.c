@@ -3,7 +3,9 @@
  * opened. */
 #include "coordinator/conf.h"
 
+#include "proto/base/lists.h"
 #include "proto/base/log.h"
+#include "proto/base/mem.h"
 #include "proto/base/text.h"
 
 #define CONF(member) offsetof(struct coordinator_conf, member)
@@ -59,6 +61,8 @@ void coordinator_conf_keep_fixed(struct coordinator_conf *wanted, struct coordin
 		bool keeps_section = key->section_end != 0 && (now == NULL) != (next == NULL);
 
 		coordinator_conf_warn_of_restart(key->name, now, next);
+		if (!text_same(now, next))
+			strings_add(&wanted->needs_restart, mem_strdup(key->name));
 		swap_bytes((char *)wanted + key->offset, (char *)running + key->offset,
 			keeps_section ? key->section_end - key->offset : sizeof(char *));
 	}

@@ -38,6 +38,9 @@ struct versions;
 struct coordinator {
 	struct loop *loop;            /* events and timers of the main thread */
 	struct coordinator_conf conf; /* coordinator.yml */
+	bool reload_refused; /* the file had errors at the last reload, so `conf` is an earlier one */
+	/* The url with which the outbox was opened, and which the links in alerts keep; NULL: it is not open. */
+	char *links_url;
 	/* among the coordinators that share a database; NULL: it works alone */
 	struct cluster *cluster;
 	struct store *store;           /* the databases, with threads of their own */

@@ -2,6 +2,7 @@
 /* quorate probe show: the health of a probe, and what it has reported about itself. */
 #include "cli/commands/cli.h"
 #include "cli/commands/evidence.h"
+#include "cli/commands/reload_notes.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 
@@ -114,6 +115,7 @@ static void print_probe(struct cli *cli, const json_t *probe)
 	print_buffered_results(cli, probe);
 	print_limits(cli, probe);
 	print_self_test(cli, probe);
+	reload_notes_print(cli, "probe", NULL, value_at(probe, "reload"));
 	if (!json_is_object(announced)) {
 		fputs("\nIt has not reported its capabilities yet.\n", cli->out);
 		return;

@@ -3,6 +3,7 @@
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
+#include "cli/commands/reload_notes.h"
 #include "proto/base/table.h"
 #include "proto/base/mem.h"
 
@@ -100,6 +101,16 @@ static void print_heartbeats(struct cli *cli, const json_t *heartbeats)
 				value_text(heartbeat, "problem", ""));
 }
 
+static void print_reloads(struct cli *cli, const json_t *reloads)
+{
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach ((json_t *)(uintptr_t)reloads, i, one)
+		reload_notes_print(
+			cli, value_text(one, "program", "?"), value_text(one, "name", NULL), one);
+}
+
 /* Prints what needs the attention of an operator. */
 static void print_troubles(struct cli *cli, const json_t *status)
 {
@@ -124,6 +135,7 @@ static void print_troubles(struct cli *cli, const json_t *status)
 	if (json_is_true(value_at(status, "installation.empty")))
 		evidence_line(cli, "empty",
 			"no monitors and no probes; unless this installation is new, check that its state directory is mounted");
+	print_reloads(cli, value_at(status, "reloads"));
 	evidence_line(cli, "backup", value_text(status, "backup.problem", NULL));
 	evidence_line(cli, "sign-on", value_text(status, "single_sign_on.problem", NULL));
 	evidence_line(cli, "standby", value_text(status, "standby.problem", NULL));

@@ -2,6 +2,7 @@
 /* Probes: registering them (the token is shown once), and how each one is doing. */
 #include "coordinator/api/actions.h"
 #include "coordinator/api/handlers.h"
+#include "coordinator/api/reloads.h"
 
 #include "coordinator/explain/json.h"
 #include "coordinator/verdicts/drain.h"
@@ -64,7 +65,10 @@ static json_t *probe_json(struct coordinator *c, const struct probe *probe)
 static json_t *probe_for(const struct api_request *r, const struct probe *probe)
 {
 	json_t *whole = probe_json(r->coordinator, probe);
+	json_t *reload = caller_scope(r) ? NULL : reloads_of_probe(r->coordinator, probe);
 
+	if (reload)
+		json_object_set_new(whole, "reload", reload);
 	if (api_permits(r, "drainProbe"))
 		json_set_text(whole, "address", probe->source_address);
 	return caller_scope(r) && !probe->organization ? shared_json(whole) : whole;

@@ -11,6 +11,7 @@
 #include "coordinator/door/acme.h"
 #include "coordinator/door/move.h"
 #include "coordinator/api/reach.h"
+#include "coordinator/api/reloads.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/installation/installation.h"
 #include "coordinator/notify/deadman.h"
@@ -238,7 +239,7 @@ static void handle_status(struct api_request *r)
 	reach_reply(r,
 		json_pack(
 			"{s:s, s:o, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
-			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o, s:o, s:o}",
+			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o, s:o, s:o, s:o*}",
 			"status", status, "single_sign_on", sign_on_json(c), "version",
 			version_of_build, "unknown_time_zones", zones_unknown(c->registry),
 			"started_at", json_time(c->started_wall_ms), "monitors",
@@ -254,7 +255,8 @@ static void handle_status(struct api_request *r)
 			"bursts_denied", (json_int_t)counts.bursts_denied, "transitions",
 			(json_int_t)counts.transitions, "mass_flip", counts.mass_flip,
 			"shared_places", places_list_all(c->verdicts), "installation",
-			installation_json(), "door_pins", door_pins_json(c)));
+			installation_json(), "door_pins", door_pins_json(c), "reloads",
+			reloads_list(c)));
 }
 
 static const struct route routes[] = {

@@ -19,6 +19,7 @@
 #include "proto/base/log.h"
 #include "proto/base/log_long.h"
 #include "proto/base/mem.h"
+#include "proto/reload_state.h"
 
 #include <inttypes.h>
 #include <pthread.h>
@@ -380,7 +381,7 @@ int cluster_start(struct cluster **out, const struct cluster_setup *setup)
 	m->waker = loop_waker_new(setup->loop, apply_news_cb, m);
 	pthread_mutex_init(&m->lock, NULL);
 	store_cond_init(&m->stop);
-	cluster_set_settings(m, setup->conf);
+	cluster_set_settings(m, setup->conf, setup->reload_refused);
 	if (join(m, why) == -1) {
 		log_error("cluster.join store=%s error=%s", log_quote(setup->place->location),
 			log_quote_long(why));
@@ -518,26 +519,53 @@ void cluster_members(struct cluster *m, struct members *out)
 	pthread_mutex_unlock(&m->lock);
 }
 
-void cluster_set_settings(struct cluster *m, const struct coordinator_conf *conf)
+void cluster_set_settings(
+	struct cluster *m, const struct coordinator_conf *conf, bool reload_refused)
 {
-	json_t *digests = settings_digests(conf);
-	char *text = dump_json(digests, JSON_COMPACT);
+	const struct reload_state reload = {reload_refused, conf->needs_restart};
+	json_t *own = json_pack("{s:o, s:o?}", "settings", settings_digests(conf), "reload",
+		reload_state_json(&reload));
+	char *text = dump_json(own, JSON_COMPACT);
 
 	pthread_mutex_lock(&m->lock);
 	mem_set(&m->settings, text);
 	pthread_mutex_unlock(&m->lock);
 	free(text);
-	json_decref(digests);
+	json_decref(own);
+}
+
+/* Returns the profiles, or NULL, and the MEMBERS of the same moment. */
+static json_t *load_profiles(struct cluster *m, struct members *members)
+{
+	pthread_mutex_lock(&m->lock);
+	*members = m->members;
+	json_t *profiles = m->profiles ? json_loads(m->profiles, 0, NULL) : NULL;
+	pthread_mutex_unlock(&m->lock);
+	return profiles;
+}
+
+json_t *cluster_standby_reloads(struct cluster *m)
+{
+	struct members members = {0};
+	json_t *profiles = m ? load_profiles(m, &members) : NULL, *out = json_object();
+
+	for (int i = 0; i < members.n; i++) {
+		const char *address = members.one[i].run.address;
+		json_t *reload = json_object_get(json_object_get(profiles, address), "reload");
+
+		if (!members.one[i].works && json_is_object(reload))
+			json_object_set(out, address, reload);
+	}
+	json_decref(profiles);
+	return out;
 }
 
 json_t *cluster_warnings(struct cluster *m, const struct coordinator_conf *conf)
 {
 	if (!m)
 		return json_array();
-	pthread_mutex_lock(&m->lock);
-	const struct members members = m->members;
-	json_t *profiles = m->profiles ? json_loads(m->profiles, 0, NULL) : NULL;
-	pthread_mutex_unlock(&m->lock);
+	struct members members;
+	json_t *profiles = load_profiles(m, &members);
 	json_t *list = failover_warnings_find(conf, &members, profiles);
 
 	json_decref(profiles);

@@ -20,6 +20,7 @@
 struct cluster;
 
 struct cluster_setup {
+	bool reload_refused; /* see struct coordinator */
 	struct loop *loop;
 	const struct store_place *place;     /* borrowed during the call */
 	const char *address;                 /* where other coordinators reach this one; copied */
@@ -50,7 +51,10 @@ void cluster_hand_over(struct cluster *m);
 /* Lists the coordinators that are present. */
 void cluster_members(struct cluster *m, struct members *out);
 /* To be called after a reload, so that the other coordinators can compare their settings. */
-void cluster_set_settings(struct cluster *m, const struct coordinator_conf *conf);
+void cluster_set_settings(
+	struct cluster *m, const struct coordinator_conf *conf, bool reload_refused);
+/* {ADDRESS: reload_state_json()} of the standbys, as a new reference. M may be NULL. */
+json_t *cluster_standby_reloads(struct cluster *m);
 /* The list of failover_warnings.h, as a new reference. M may be NULL. */
 json_t *cluster_warnings(struct cluster *m, const struct coordinator_conf *conf);
 /* Gets the address of the coordinator that would take over from this one. Returns false, with the

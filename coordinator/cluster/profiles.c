@@ -25,16 +25,18 @@ static void add_profile(void *all, const char *address, const struct id *boot, c
 static bool is_current(const json_t *stored, const json_t *own)
 {
 	return json_equal(json_object_get(stored, "settings"), json_object_get(own, "settings")) &&
+	       json_equal(json_object_get(stored, "reload"), json_object_get(own, "reload")) &&
 	       llabs(member_int(stored, "clock_ms") - member_int(own, "clock_ms")) < CLOCK_STEP_MS;
 }
 
 static void update_own(
-	struct runs *runs, json_t *all, const char *address, const char *digests, int64_t clock_ms)
+	struct runs *runs, json_t *all, const char *address, const char *facts, int64_t clock_ms)
 {
 	char id[ID_TEXT_SIZE];
-	json_t *own = json_pack("{s:s, s:o, s:I}", "boot", id_format(&runs_me(runs)->boot, id),
-		"settings", json_loads(digests, 0, NULL), "clock_ms", (json_int_t)clock_ms);
+	json_t *own = json_pack("{s:s, s:I}", "boot", id_format(&runs_me(runs)->boot, id),
+		"clock_ms", (json_int_t)clock_ms);
 
+	json_object_update_new(own, json_loads(facts, 0, NULL));
 	if (!is_current(json_object_get(all, address), own)) {
 		char *text = dump_json(own, JSON_COMPACT);
 
@@ -44,14 +46,14 @@ static void update_own(
 	json_object_set_new(all, address, own);
 }
 
-char *profiles_exchange(struct runs *runs, const char *address, const char *digests)
+char *profiles_exchange(struct runs *runs, const char *address, const char *facts)
 {
 	json_t *all = json_object();
 	int64_t database_wall_ms;
 	char *text = NULL;
 
 	if (runs_get_profiles(runs, add_profile, all, &database_wall_ms) == 0) {
-		update_own(runs, all, address, digests, clock_wall_ms() - database_wall_ms);
+		update_own(runs, all, address, facts, clock_wall_ms() - database_wall_ms);
 		text = dump_json(all, JSON_COMPACT);
 	}
 	json_decref(all);

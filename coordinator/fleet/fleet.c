@@ -501,6 +501,8 @@ void fleet_facts(const struct fleet *f, const struct probe *p, struct fleet_fact
 	out->spooled = m->spooled;
 	out->dropped = m->dropped;
 	out->spool_error = m->spool_error;
+	if (out->standing != STANDING_LOST && out->standing != STANDING_REVOKED)
+		out->reload = &m->hello.reload;
 	out->self_test = m->self_test;
 	out->results = m->results;
 }

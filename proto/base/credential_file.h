@@ -9,6 +9,7 @@
 #define QUORATE_BASE_CREDENTIAL_FILE_H
 
 #include <limits.h>
+#include <stdbool.h>
 #include <sys/stat.h>
 
 struct credential_file {
@@ -17,5 +18,10 @@ struct credential_file {
 };
 /* Finds the file to open for PATH. If PATH is too long, the result does not exist. */
 void credential_file_find(struct credential_file *out, const char *path);
+/*
+ * Whether this process finds the same for PATH as the service UNIT would. That is not so if it may
+ * lack the unit's credentials, or the rights of the unit's user.
+ */
+bool credential_file_is_judgeable(const char *unit, const char *path);
 
 #endif

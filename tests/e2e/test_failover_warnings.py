@@ -57,6 +57,10 @@ def test_failover_warnings(lab: Lab) -> None:
     wait_for(lambda: not warnings(first), "the end of the warnings")
     reload(second, channels=[hook.channel])
     wait_for(lambda: warnings(first).get("settings", {}).get("keys") == ["channels.pager"], "the warning after a reload of the standby")
+    for changes, refused in (({"store_password_file": lab.file("password")}, False), ({"retention_days": "week"}, True)):
+        reload(second, **changes)
+        expected = {"program": "coordinator", "name": pair.addresses[1], "refused": refused, "needs_restart": ["store_password_file"]}
+        wait_for(lambda: expected in first.status().get("reloads", []), f"the standby's report of {changes}")
     equal(hook.messages(type="coordinator.degraded") + pages.deliveries, [], "messages")
 
 

@@ -72,7 +72,7 @@ def check_files(lab: Lab, folder: str, programs: Programs) -> None:
     """PROGRAMS accept the three files in FOLDER, which use every key of a version."""
     own = lab.file("etc")
     os.makedirs(own)
-    for name in ("people.secret", "token", "proxy.password"):
+    for name in ("people.secret", "token", "proxy.password", "works.key"):
         write(os.path.join(own, name), lab.secret("whsec_" + "aW52ZW50ZWQgZm9yIHRlc3RzLCBubyBzZWNyZXQ=") + "\n", 0o600)
     write(os.path.join(own, "eab.key"), lab.secret("aW52ZW50ZWQgZm9yIHRlc3RzLCBub3QgYSBrZXkgISE") + "\n", 0o600)
     for name in ("coordinator", "probe"):

@@ -6,13 +6,18 @@ import copy
 import json
 import re
 import signal
+import subprocess
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from browser import Browser
 from lab import ROOT, Api, Coordinator, Lab, Probe, check, equal, free_port, read, wait_for, write
 from needs import needs
-from peers import port_open
+from peers import Receiver, port_open
 from reload_rows import Json, Row, coordinator_rows, probe_rows
+from test_dashboard import log_in, look
+from test_doctor import name_server
+from ui_editor import visit
 
 VIEWS = ("status", "probes", "door", "channels", "coordinators", "session/methods")
 
@@ -83,6 +88,15 @@ def reload(program: Coordinator | Probe, changes: Json) -> str:
     return str(program.text()[seen:])
 
 
+def pending(c: Coordinator, program: str) -> Json:
+    """What `status` says that PROGRAM has not taken over."""
+    return next((one for one in c.status().get("reloads", []) if one["program"] == program), {"refused": False, "needs_restart": []})
+
+
+def is_reported(c: Coordinator, program: str, key: str) -> bool:
+    return bool({key, key.partition(".")[0]} & set(pending(c, program)["needs_restart"]))
+
+
 def installation(lab: Lab, **conf: Any) -> tuple[Coordinator, Probe]:
     """A coordinator, a probe behind its door, and a monitor that is up."""
     door = f"127.0.0.1:{free_port()}"
@@ -101,7 +115,7 @@ def assert_checks_go_on(c: Coordinator) -> None:
 
 @needs("netns", seconds=20)
 def test_reload_coordinator(lab: Lab) -> None:
-    """Each key of coordinator.yml takes effect, or keeps its running value and says that it needs a restart."""
+    """Each key of coordinator.yml takes effect, or keeps its running value and is reported to need a restart."""
     c, probe = installation(lab)
     pin = c.status()["door"]["pin"]
     for key, row, value, changes in steps(coordinator_rows(lab)):
@@ -109,6 +123,7 @@ def test_reload_coordinator(lab: Lab) -> None:
         check("config.reloaded" in log, f"{changes} is valid: {log}")
         if value is not None:
             equal(f"needs_restart key={key} " in log, is_fixed or key == "url", f"whether {changes} needs a restart")
+            equal(is_reported(c, "coordinator", key), is_fixed or key == "url", f"whether status reports {changes}")
         for view in VIEWS:
             c.api.must("GET", "/api/v1/" + view)
         equal(c.status()["door"]["pin"], pin, f"the door's key after {changes}")
@@ -116,6 +131,7 @@ def test_reload_coordinator(lab: Lab) -> None:
             equal(EFFECTS[key](c, value or row.second), value is not None, f"the effect of {changes}")
         if is_fixed:
             equal(re.findall(r"needs_restart key=(?!url)\S+", reload(c, {})), [], f"keys that {changes} has changed")
+            equal(c.status().get("reloads"), None, f"what is pending after {changes} was taken back")
     probe.stop()
     probe.start()
     assert_checks_go_on(c)
@@ -130,12 +146,73 @@ def test_reload_probe(lab: Lab) -> None:
         equal("read again" in log, changes not in ({"name": None}, {"coordinator.addresses": None}), f"whether {changes} is valid: {log}")
         if value is not None:
             equal("at the next start" in log, is_fixed, f"whether {changes} needs a restart")
+            wait_for(lambda: is_reported(c, "probe", key) == is_fixed, f"status to report {changes} only if it needs a restart")
         if key in ANNOUNCED:
             announced = ANNOUNCED[key](value or row.second).items()
             wait_for(lambda: (announced <= (c.api.items("/api/v1/probes")[0]["capabilities"] or {}).items()) == (value is not None), f"the effect of {changes}")
         if is_fixed:
             check("at the next start" not in reload(probe, {}), f"{changes} has kept the running value")
+            wait_for(lambda: "reloads" not in c.status(), f"the end of the report about {changes}")
     assert_checks_go_on(c)
+
+
+def doctor_of(probe: Probe) -> tuple[int, str]:
+    """The exit status, and the findings about reloads."""
+    done = subprocess.run([*probe.argv, "doctor", "-o", "json"], env=probe.lab.env, capture_output=True, text=True, timeout=100)
+    return done.returncode, " ".join(one["text"] for one in json.loads(done.stdout)["findings"] if one["step"] == "reload")
+
+
+@needs("netns", seconds=10)
+def test_reload_pending(lab: Lab) -> None:
+    """A refused reload and a needed restart are shown to the operator until they are resolved, without an event or another exit status."""
+    name_server(lab)
+    hook = Receiver(lab)
+    c, probe = installation(lab, channels=[hook.channel])
+    c.api.must("POST", "/api/v1/organizations", {"name": "acme"})
+    customer = lab.secret(c.api.must("POST", "/api/v1/keys", {"name": "acme", "role": "viewer", "organization": "acme"})["secret"])
+    healthy = doctor_of(probe)[0]
+    for _ in range(2):  # the second reload changes nothing, and must not end the report
+        reload(c, {"url": "https://q.example.test"})
+        reload(probe, {"spool_max": 0})
+    reload(c, {"retention_days": "week"})
+    reload(probe, {"ports": "many"})
+    wait_for(lambda: pending(c, "probe")["refused"], "the probe's refusal")
+    equal(c.status()["reloads"], [{"program": "coordinator", "name": None, "refused": True, "needs_restart": ["url"]},
+                                  {"program": "probe", "name": probe.name, "refused": True, "needs_restart": ["spool_max"]}], "what is pending")
+    for command, words in ((["status", "--exit-code"], ("the coordinator refused", "apply url", "probe tokyo-1 refused", "apply spool_max")),
+                           (["probe", "show", probe.name], ("the probe refused", "apply spool_max"))):
+        done = lab.cli(c, *command)
+        check(done.returncode == 0 and all(part in " ".join(done.stdout.split()) for part in words), f"{command}: {done}")
+    for path in ("status", "probes"):
+        check(b"reload" not in c.api.get(f"/api/v1/{path}", key=customer).body, f"a customer's {path}")
+    write(probe.path, json.dumps(changed(probe.conf, {"spool_max": 0})))
+    status, found = doctor_of(probe)
+    check(status == healthy and "refused" in found and "apply spool_max" in found, f"doctor: {status} {found}")
+
+    reload(c, {})
+    reload(probe, {"spool_max": 0})
+    wait_for(lambda: not pending(c, "probe")["refused"], "the end of the refusal")
+    probe.kill()
+    probe.start()
+    wait_for(lambda: "reloads" not in c.status(), "the end of the reports")
+    equal(doctor_of(probe)[1], "", "doctor after the restart")
+    equal(hook.messages(type="coordinator.degraded"), [], "messages")
+
+
+@needs("netns", "browser", "slow", seconds=20)
+def test_dashboard_reloads(lab: Lab) -> None:
+    """The overview and the probe's page show what is pending."""
+    c, probe = installation(lab)
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    reload(c, {"api.socket": lab.file("other.sock")})
+    reload(probe, {"spool_max": 0})
+    reload(probe, {"ports": "many"})
+    browser.wait_text("main", "The coordinator needs a restart to apply api.socket", 60)
+    for path, picture in (("/", "reloads"), (f"/probes/{probe.name}", "reloads-probe")):
+        visit(browser, path)
+        browser.wait_text("main", "The probe tokyo-1 refused its probe.yml", 60)
+        look(browser, picture)
 
 
 @needs("netns")

@@ -116,6 +116,12 @@ OBJECT(failover_warning) = {
 	{"keys?", "[text]", "The keys of coordinator.yml that differ; channels.NAME for a channel."},
 	{"ahead_s?", "integer", "How far the standby's clock is ahead; negative: behind."},
 	END};
+OBJECT(reload) = {
+	{"program?", "text", "In a list: coordinator or probe."},
+	{"name?", "text|null", "In a list: the probe's name, or the coordinator's cluster_address, if it has one."},
+	{"refused", "boolean", "Its last reload found errors, so an earlier configuration is in effect."},
+	{"needs_restart", "[text]", "The keys whose new values take effect only at its next start."},
+	END};
 OBJECT(coordinator) = {
 	{"address", "text|null", "Where the others reach it, or probes; null: it has no door."},
 	{"version", "text", NULL},
@@ -207,6 +213,7 @@ OBJECT(status) = {
 	{"backup?", "backup", NULL},
 	{"single_sign_on?", "sign_on_state|null", "null: no OpenID provider is configured."},
 	{"standby?", "standby", "Of the coordinators that share the store."},
+	{"reloads?", "[reload]", "Up to 20 programs that have not taken over all of their configuration files."},
 	{"outbox?", "outbox", NULL},
 	{"heartbeats?", "[heartbeat]", NULL},
 	{"unknown_time_zones?", "[text]", "Up to 20 stored objects whose time zone this machine does not have."},
@@ -300,7 +307,7 @@ OBJECT(openapi) = {END};
 
 const struct object openapi_objects_operation[] = {
 	PART(choice), PART(window), PART(action_selector), PART(margin), PART(open_alerts), PART(results_room),
-	PART(retention_clock), PART(store), PART(backup), PART(sign_on_state), PART(standby), PART(failover_warning), PART(heartbeat),
+	PART(retention_clock), PART(store), PART(backup), PART(sign_on_state), PART(standby), PART(failover_warning), PART(reload), PART(heartbeat),
 	PART(outbox), PART(verdict_counts), PART(acme_certificate), PART(door_state), PART(failing_channel), PART(reach),
 	PART(rehearsed_alert), PART(silent_probe), PART(trial_value), PART(trial_vote), PART(trial_quorum), PART(overview_monitor),
 	PART(overview_cause), PART(overview_alert), PART(overview_vote), PART(attention), PART(overview_incident),

@@ -57,6 +57,7 @@ static const struct openapi_member probe_more[] = {
 	{"spooled?", "integer", "The number of results that it has buffered."},
 	{"dropped?", "integer", "How many results it dropped for lack of space."},
 	{"spool_error?", "text|null", "Why it cannot keep results on its disk."},
+	{"reload?", "reload", "What it has not taken over from its probe.yml, if anything. Not for keys of organizations."},
 	{"self_test", "self_test", "Whether its own network works, by the anchors of its probe.yml or else by control queries; while it failed, the results that this explains are no votes."},
 	{"held_back?", "boolean", "It exceeds its rate limits, so its messages are read and replied to with a delay."},
 	{"held_back_ms?", "integer", "The total time."},

@@ -20,6 +20,7 @@ import { Attention } from './attention.jsx';
 import { FailoverWarnings } from './failover.jsx';
 import { isFiltered, query, scope } from './filter.js';
 import { STATES, countStates, headline } from './headline.js';
+import { Reloads } from './reloads.jsx';
 import { probedRegions } from '../one_seat/one_seat.js';
 
 const total = computed(() => countStates(monitors.value));
@@ -88,6 +89,7 @@ export function Overview() {
           {probedRegions.value > 1 && <RegionTrouble />}
           <Attention />
           <FailoverWarnings />
+          <Reloads />
           <SharedPlaces places={status.value?.shared_places} />
           {!isFiltered.value && <Steps />}
           <MonitorList />

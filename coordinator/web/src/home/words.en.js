@@ -23,6 +23,11 @@ export default {
   failover_settings: 'coordinator.yml of the standby {address} differs in {keys}. A failover would change these settings.',
   failover_clock: 'The clock of the standby {address} differs by {time}. A failover would shift escalations and schedules.',
   failover_url: '“url” in coordinator.yml names only {address}. If that host fails, so do the links in notifications and the URLs of jobs.',
+  reload_coordinator: 'The coordinator{name}',
+  reload_probe: 'The probe{name}',
+  reload_refused:
+    '{who} refused its {program}.yml, and uses an earlier one. On its host, correct what “quorate-{program} --check-config” reports, and reload.',
+  reload_restart: '{who} needs a restart to apply {keys}. On its host, run “systemctl restart quorate-{program}”.',
   home_empty: 'Monitors appear here once an editor has added them.',
   attention_hidden: '{n} more not shown',
   attention_more: 'Show more',

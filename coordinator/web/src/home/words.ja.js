@@ -24,6 +24,12 @@ export default {
   failover_clock: '待機系 {address} の時計が {time} ずれています。フェイルオーバーするとエスカレーションと当番表の時刻がずれます。',
   failover_url:
     'coordinator.yml の url は {address} だけを指しています。このホストが停止すると、通知のリンクとジョブの URL が使えなくなります。',
+  reload_coordinator: 'コーディネーター{name}',
+  reload_probe: 'プローブ{name}',
+  reload_refused:
+    '{who} は {program}.yml を読み込めず、以前の設定で動作しています。そのホストで「quorate-{program} --check-config」が示す誤りを直し、再読み込みしてください。',
+  reload_restart:
+    '{who} に {keys} の変更を反映するには再起動が必要です。そのホストで「systemctl restart quorate-{program}」を実行してください。',
   home_empty: '編集者がモニターを追加すると、ここに表示されます。',
   attention_hidden: 'ほかに{n}件あります',
   attention_more: 'さらに表示',

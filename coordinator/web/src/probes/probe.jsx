@@ -6,6 +6,7 @@ import { useAnswer } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { ObjectPage } from '../forms/object_page.jsx';
+import { ReloadNotes } from '../home/reloads.jsx';
 import { moment, number, t } from '../i18n.js';
 import { title } from '../marks.jsx';
 import { Do } from '../ui/parts.jsx';
@@ -63,6 +64,7 @@ export function ProbePage({ name }) {
       />
       <Problem error={error} />
       {!p && !error && <Loading />}
+      {p?.reload && <ReloadNotes {...p.reload} name={p.name} />}
       {facts && (
         <Panel>
           <dl class="probe-facts">
