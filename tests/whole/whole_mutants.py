@@ -54,7 +54,7 @@ MUTANTS = {
     "cover_ignores_organization": ("obeyed", "coordinator/alerts/causes.c", "return doc->organization;", 'return doc ? "" : NULL;'),
     "calls_go_on": ("spared", "coordinator/notify/due.c", "!planner->needs ||", "true ||"),
     "retry_repeats_old_text": ("current", "coordinator/notify/due.c", "merges ? delivery_queue_count_ready(queue) : 1", "1"),
-    "incident_stays_acknowledged": ("reached", "coordinator/notify/channels/pager.c", "notification && needs_new_incident(notification)", "false"),
+    "incident_stays_acknowledged": ("reached", "coordinator/notify/channels/paging.c", "if (needs_new_incident(n))", "if (false)"),
     # The four guarantees.
     "clock_needs_quorum": ("total", CLOCK, " || unjudged_most_fail(w, &s->tally)", ""),
     "recovery_empties_clock": ("majority", CLOCK, ".level_ms = at_ms - effective_start(g, drain)", ".level_ms = 0"),

@@ -3,10 +3,7 @@
 #ifndef QUORATE_NOTIFY_PAGER_H
 #define QUORATE_NOTIFY_PAGER_H
 
-#include "coordinator/messages/notification.h"
-#include "coordinator/notify/channels/post.h"
-
-enum pager_incidents { INCIDENTS_PER_ALERT, INCIDENTS_PER_CAUSE };
+#include "coordinator/notify/channels/paging.h"
 
 struct pager_options {
 	char *key; /* SECRET: of an integration of PagerDuty */
