@@ -169,7 +169,8 @@ static int answer_for_sqlite(const struct coordinator_conf *conf, const struct b
 	struct archive_facts facts;
 	char why[WHY_SIZE];
 
-	if (archive_inspect(store, "state.db", &facts, NULL, NULL, why) == -1) {
+	if (archive_inspect(store, "state.db", &facts, rollback_print_stored_pagers,
+		    &(struct rollback_pagers){release}, why) == -1) {
 		(void)backup_fail("%s: %s", store, why);
 		return ROLLBACK_FAILED;
 	}
@@ -197,7 +198,8 @@ static int answer_for_postgres(const struct coordinator_conf *conf, const struct
 		.key_file = key_file};
 	struct store_level demanded;
 	int lowest_version;
-	int rc = postgres_read_level(&place, &demanded, &lowest_version, why);
+	int rc = postgres_read_level(&place, &demanded, &lowest_version,
+		rollback_print_stored_pagers, &(struct rollback_pagers){release}, why);
 
 	if (rc == 0 && needs_lowering(release, demanded, lowest_version))
 		rc = postgres_lower_version(&place, why);
@@ -228,6 +230,10 @@ int rollback_run(const struct coordinator_conf *conf, const struct backup_option
 		return ROLLBACK_USAGE;
 	}
 	setvbuf(stdout, NULL, _IOLBF, 0); /* in a log, an error has to follow the answer */
+	if (rollback_print_file_pagers(conf, release)) {
+		puts("Nothing was changed. Edit the file, and repeat this command to check the state.");
+		return ROLLBACK_UNREADABLE;
+	}
 	return backup_store_folder(conf) ? answer_for_sqlite(conf, o, release)
 					 : answer_for_postgres(conf, o, release);
 }

@@ -60,6 +60,8 @@ const struct stored_field stored_fields[] = {
 	{STORE_RECEIVERS, "senders.from_name", SINCE_0_4_0},
 	{STORE_RECEIVERS, "follow_language", SINCE_ANY}, /* without it, these channels write English */
 	{STORE_RECEIVERS, "channels.format=pushover", SINCE_0_5_0},
+	{STORE_RECEIVERS, "channels.format=pager", SINCE_0_10_0},
+	{STORE_RECEIVERS, "channels.actions", SINCE_0_10_0},
 	{STORE_RECEIVERS, "channels.kinds=differs", SINCE_0_2_1},
 	{STORE_RECEIVERS, "channels.kinds=changed", SINCE_0_2_1},
 	{STORE_RECEIVERS, "routes.organizations", SINCE_0_4_0},

@@ -8,7 +8,7 @@ import urllib.request
 from collections.abc import Callable
 
 from lab import Lab, check, equal, stays, wait_for
-from pager import Pager
+from pager import Pager, WebhookPager, accepted
 from pair_judge import FROM_MEMORY_S, V1
 from peers import Receiver, Site
 from postgresql import Way
@@ -36,6 +36,7 @@ class FromMemory:
     def __init__(self, lab: Lab, without_database: str = "report") -> None:
         self.lab, self.ntfy, self.sms, self.pager = lab, Ntfy(lab), MockTwilio(lab), Pager(lab, "pager")
         self.chat, self.hook, self.key_pressed = Receiver(lab, "chat"), Receiver(lab, "hook"), threading.Event()
+        self.tool = WebhookPager(lab, "tool")
         self.manager = Alertmanager(lab, Receiver(lab, "people"), RESOLVE_S)
         self.manager.up()
         self.twilio = Twilio(lab, {CALLED: self.acknowledge_call})
@@ -60,7 +61,7 @@ class FromMemory:
                  "kinds": ["down", "probe"], **twilio},
                 {"name": "phone", "phone": [CALLED], "account": self.twilio.account, "token": self.twilio.token, "api_url": self.twilio.url,
                  "callback_url": self.url, "kinds": ["down"], "organizations": ["night"], **twilio},
-                {"name": "chat", "slack": self.chat.url, "digest": "0s"}, self.pager.channel, self.hook.channel,
+                {"name": "chat", "slack": self.chat.url, "digest": "0s"}, self.pager.channel, self.tool.channel, self.hook.channel,
                 {"name": "am", "alertmanager": self.manager.url, "repeat": "1s"}]
 
     def add_monitors(self) -> None:
@@ -90,11 +91,12 @@ class FromMemory:
     def paged_by(self, monitor: str) -> set[str]:
         texts = {"push": [m["title"] + m["message"] for m in self.ntfy.messages("alerts") if m.get("priority", 3) >= 4], "sms": self.sms.texts,
                  "pager": [d.body.decode() for d in self.pager.deliveries if d.answered == 200],
+                 "tool": [d.body.decode() for d in self.tool.deliveries if d.answered == 200],
                  "am": [name for _, name in self.firing()]}
         return {channel for channel, all_texts in texts.items() if any(monitor in text for text in all_texts)}
 
     def wait_for_pages(self, monitor: str) -> None:
-        wait_for(lambda: self.paged_by(monitor) == {"push", "sms", "pager", "am"}, f"the pages for {monitor}", 90)
+        wait_for(lambda: self.paged_by(monitor) == {"push", "sms", "pager", "tool", "am"}, f"the pages for {monitor}", 90)
 
     def state_of(self, monitor: str) -> str:
         listed = self.pair.second.api.must("GET", f"{V1}/alerts?state=open&kind=down")["items"]
@@ -111,10 +113,10 @@ class FromMemory:
 
     def judge(self, harm: Callable[[], object]) -> None:
         self.lose_database(harm)
-        self.pager.answer = 500
+        self.pager.answer = self.tool.answer = 500
         self.sites["later"].down()
         wait_for(lambda: any(b"later" in d.body for d in self.pager.deliveries), "a page that fails", 90)
-        self.pager.answer = 200
+        self.pager.answer = self.tool.answer = 200
         self.wait_for_pages("later")
 
         links = [d.body.decode() for d in self.chat.deliveries if b"later" in d.body]
@@ -134,6 +136,7 @@ class FromMemory:
         stays(lambda: self.firing() == expected, "Alertmanager keeps the outages, and does not get the lost probe", RESOLVE_S)
         equal([d for d in self.hook.deliveries if d.alert.get("kind") == "probe" or d.type == "alert.acknowledged"], [], "held events")
         equal([m for m in self.ntfy.messages("alerts") if self.probes[0].name in m["title"]], [], "held messages")
+        wait_for(lambda: accepted(self.tool) == accepted(self.pager), "the same actions at a webhook with the format pager as at PagerDuty")
 
     def judge_waiting(self, harm: Callable[[], object]) -> None:
         """With `without_database: wait`."""

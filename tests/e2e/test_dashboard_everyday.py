@@ -121,6 +121,27 @@ def test_dashboard_everyday_channels(lab: Lab) -> None:
     equal((sent["token"], sent["user"]), ("app", "me"), "the keys in the request")
 
 
+@needs("browser", "slow", seconds=10)
+def test_dashboard_everyday_pager(lab: Lab) -> None:
+    """The recipe for GoAlert, entered in the form of an on-call tool."""
+    receiver = Mock(lab)
+    receiver.got["goalert"] = []
+    c = lab.coordinator(wake_after="2m", receivers={"allow": ["127.0.0.1/32"], "ports": [receiver.port]}).start()
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    visit(browser, "/settings/channels?list=channels")
+    for label, value in {"Type": "pager", "Name": "goalert", "URL": f"{receiver.url}/goalert/1",
+                         "Body": '{"action": "{{action}}", "dedup": "{{key}}"}'}.items():
+        fill(browser, label, value)
+    browser.run("[...document.querySelectorAll('summary')].find((x) => x.textContent === 'Action names').click()")
+    fill(browser, "Trigger", "open")
+    fill(browser, "Resolve", "close")
+    look(browser, "everyday-pager")
+    save_item(browser)
+    lab.cli(c, "channel", "test", "default/goalert")
+    equal([request.body["action"] for request in receiver.got["goalert"]], ["open", "close"], "the actions of a test")
+
+
 @needs("browser", "slow", seconds=25)
 def test_dashboard_notified(lab: Lab) -> None:
     """A monitor's form shows its recipients and its silence as they are, and what an edit leaves empty. The overview marks a silent outage."""

@@ -6,7 +6,7 @@ import time
 
 from lab import Child, Coordinator, Lab, check, equal, free_port, read, wait_for
 from needs import needs
-from pager import Pager
+from pager import Pager, WebhookPager, accepted
 from peers import Receiver, run
 from postgresql import Postgresql
 from test_cluster import Pair
@@ -96,9 +96,10 @@ def test_database_page_survives_restart(lab: Lab) -> None:
     number once. The start that finds the database resolves the incident."""
     numbers = ["+819000000001", "+819000000002"]
     server, pager, twilio = Postgresql(lab).start(), Pager(lab, "pager"), Twilio(lab, {number: lambda call: None for number in numbers})
+    tool = WebhookPager(lab, "tool")
     phone = {"name": "phone", "phone": numbers, "from": "+815000000000", "account": twilio.account, "token": twilio.token,
              "api_url": twilio.url, "callback_url": "https://127.0.0.1:1/"}
-    c = coordinator_on(lab, server, wake_after="1h", channels=[pager.channel, phone])
+    c = coordinator_on(lab, server, wake_after="1h", channels=[pager.channel, tool.channel, phone])
     c.ends = (*c.ends, 1)
     run("mount", "-t", "tmpfs", "-o", "size=1m,mode=700", "tmpfs", c.dir)
     lab.closers.append(lambda: run("umount", "-l", c.dir))
@@ -119,6 +120,7 @@ def test_database_page_survives_restart(lab: Lab) -> None:
     server.start()
     c.start(60)
     wait_for(lambda: actions(pager) == ["resolve", "trigger", "resolve"], "the resolution")
+    wait_for(lambda: accepted(tool) == accepted(pager), "the same actions at a webhook with the format pager")
 
 
 @needs("netns", "root", "servers", "slow", seconds=40)

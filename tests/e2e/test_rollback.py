@@ -266,6 +266,22 @@ def test_rollback_answer(lab):
 
 
 @needs("netns", "root", "servers", seconds=5)
+def test_rollback_names_pagers(lab: laboratory.Lab) -> None:
+    """On both databases, a webhook with the format pager is named as an obstacle, in coordinator.yml and in an organization."""
+    for c in (lab.coordinator(store="sqlite:" + lab.file("store")), coordinator_on(lab, Postgresql(lab).start(), name="second")):
+        c.start(60)
+        c.api.must("PUT", "/api/v1/secrets/url", {"value": "https://oncall.example.test/"})
+        c.api.must("PUT", "/api/v1/receivers/default", {"channels": [{"name": "tool", "webhook": {"secret": "url"}, "format": "pager"}]})
+        check("channel 'default/tool'" in administer(NOW, c, "rollback", "0.9.0", status=3), "the organization's channel is named")
+        c.api.must("PUT", "/api/v1/receivers/default", {"channels": []})
+        c.stop()
+        c.configure(channels=[{"name": "own", "webhook": "https://oncall.example.test/", "format": "pager"}])
+        check("channel 'own' in coordinator.yml" in administer(NOW, c, "rollback", "0.9.0", status=3), "the operator's channel is named")
+        c.configure(channels=[])
+        administer(NOW, c, "rollback", "0.9.0")
+
+
+@needs("netns", "root", "servers", seconds=5)
 def test_rollback_keeps_schema(lab):
     """The manual's commands load the dump beside the newer state, which can return."""
     server = Postgresql(lab).start()

@@ -39,7 +39,8 @@ static const struct {
 		"channels.tenant channels.client_id channels.client_secret_file channels.refresh_token_file channels.service_account "
 		"channels.private_key_file channels.auth_url channels.ca_file channels.subject channels.text channels.html "
 		"channels.api_url channels.token_file channels.lineworks channels.events_url channels.account channels.callback_url "
-		"channels.eventbridge channels.region channels.access_key channels.secret_key_file channels.endpoint channels.server_url channels.room_id "},
+		"channels.eventbridge channels.region channels.access_key channels.secret_key_file channels.endpoint channels.server_url channels.room_id "
+		"channels.actions.trigger channels.actions.acknowledge channels.actions.resolve "},
 	{"objective", " name title organization monitors services labels source "},
 	{"status page", " name organization title host logo dark_logo icon color home links.text links.url time_zone embed_origins "
 		"email_channel components.name components.group components.monitors components.services "

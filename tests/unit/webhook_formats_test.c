@@ -167,15 +167,14 @@ static void what_is_filled_in_stays_inside(void **state UNUSED)
 		"2026-11-21T18%3A30%3A49.310Z");
 }
 
-/* GoAlert closes the alert with the key "dedup" if the first "action" is "close". */
-static void the_manuals_body_for_goalert_closes_its_alert(void **state UNUSED)
+/* The recipe of 0.9.0 is still in use. GoAlert closes the alert with the key "dedup" if the first "action" is "close". */
+static void the_former_body_for_goalert_closes_its_alert(void **state UNUSED)
 {
 	static const char *const cases[][2] = {{OPENED, "&action=open"},
 		{MESSAGE("alert.changed", ",\"closed_at\":null"), "&action=open"},
 		{CLOSED, "&action=close"}};
-	char *page = read_page("docs/webhooks.md"), *body = strstr(page, "dedup=");
-	assert_non_null(body);
-	*strchr(body, '"') = '\0';
+	const char *body =
+		"dedup={{case}}&summary={{headline}}&details={{text}}&action{{ended}}=open&action=close";
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct facts *facts = facts_new("e_ops", kit_message(cases[i][0]));
 		char *form = fill_text(body, facts, FILL_FORM);
@@ -185,7 +184,6 @@ static void the_manuals_body_for_goalert_closes_its_alert(void **state UNUSED)
 		free(form);
 		facts_free(facts);
 	}
-	free(page);
 }
 
 /* However often a name stands in a text, its size has a limit. */
@@ -296,6 +294,8 @@ static void a_format_is_sent_with_its_type(void **state)
 	schema_clear(&coordinator_conf_schema, &conf);
 }
 
+#define PAGER "\"format\":\"pager\","
+
 static void mistakes_are_named(void **state UNUSED)
 {
 	static const struct {
@@ -313,6 +313,23 @@ static void mistakes_are_named(void **state UNUSED)
 		{"\"format\":\"mackerel\",\"body\":{}", "format", "body is given too"},
 		{"\"format\":\"mackerel\",\"mass_flips\":\"grouped\"", "mass_flips",
 			"the receiver accepts one alert at a time"},
+		{"\"body\":\"{{key}}\"", "body", "{{key}} needs format: pager"},
+		{"\"incidents\":\"per_alert\"", "incidents", "only with the format pager"},
+		{"\"language\":\"en\"", "language", "only with the format pager"},
+		{"\"audience\":\"operator\"", "audience", "only with the format pager"},
+		{"\"actions\":{\"trigger\":\"a\"}", "actions", "only with the format pager"},
+		{PAGER "\"digest\":\"1m\"", "digest", "one alert at a time"},
+		{PAGER "\"body\":{\"a\":\"{{action}}\",\"{{key}}\":1}", "body",
+			"{{action}} and {{key}}"},
+		{PAGER "\"body\":\"{{key}}\"", "body", "{{action}} and {{key}}"},
+		{PAGER "\"actions\":{\"trigger\":\"a\"}", "actions.resolve",
+			"only acknowledge can be omitted"},
+		{PAGER "\"actions\":{\"resolve\":\"a\"}", "actions.trigger",
+			"only acknowledge can be omitted"},
+		{PAGER "\"actions\":{\"trigger\":\"a\",\"acknowledge\":\"A\",\"resolve\":\"b\"}",
+			"actions.acknowledge", "also the name of trigger"},
+		{PAGER "\"actions\":{\"trigger\":\"a\",\"acknowledge\":\"b\",\"resolve\":\"b\"}",
+			"actions.resolve", "also the name of acknowledge"},
 		{"\"method\":\"GET\"", "method", "POST, PUT or PATCH"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -334,6 +351,16 @@ static void mistakes_are_named(void **state UNUSED)
 	}
 }
 
+static void assert_listed(const char *page, const char *const *names)
+{
+	for (size_t i = 0; names[i]; i++) {
+		char item[64];
+		snprintf(item, sizeof(item), "\n.It Li {{%s}}", names[i]);
+		if (!strstr(page, item))
+			fail_msg("{{%s}} is not in quorate-coordinator.8", names[i]);
+	}
+}
+
 static void the_manual_lists_all_names(void **state UNUSED)
 {
 	static char page[200000];
@@ -341,12 +368,8 @@ static void the_manual_lists_all_names(void **state UNUSED)
 	assert_non_null(file);
 	page[fread(page, 1, sizeof(page) - 1, file)] = '\0';
 	fclose(file);
-	for (size_t i = 0; fill_names[i]; i++) {
-		char item[64];
-		snprintf(item, sizeof(item), "\n.It Li {{%s}}", fill_names[i]);
-		if (!strstr(page, item))
-			fail_msg("{{%s}} is not in quorate-coordinator.8", fill_names[i]);
-	}
+	assert_listed(page, fill_names);
+	assert_listed(page, fill_page_names);
 }
 
 #define STAGED(test) cmocka_unit_test_setup_teardown(test, setup, teardown)
@@ -359,7 +382,7 @@ int main(void)
 		cmocka_unit_test(each_subject_has_one_group_key),
 		cmocka_unit_test(a_group_has_the_present_labels),
 		cmocka_unit_test(what_is_filled_in_stays_inside),
-		cmocka_unit_test(the_manuals_body_for_goalert_closes_its_alert),
+		cmocka_unit_test(the_former_body_for_goalert_closes_its_alert),
 		cmocka_unit_test(what_is_filled_in_has_a_limit),
 		STAGED(a_request_of_ones_own_is_sent),
 		STAGED(a_format_is_sent_with_its_type),

@@ -20,9 +20,11 @@
 
 struct facts {
 	const char *id;
-	struct notification *notification;
-	char *text;        /* the whole notification */
-	size_t left_bytes; /* for values that are filled in */
+	const struct notification *notification;
+	struct notification *owned; /* NULL: the notification is borrowed */
+	const json_t *page;         /* NULL: the receiver is no pager */
+	char *text;                 /* the whole notification */
+	size_t left_bytes;          /* for values that are filled in */
 };
 
 /* ---- names */
@@ -31,6 +33,7 @@ struct facts {
 const char *const fill_names[] = {"headline", "text", "id", "type", "time", "case", "kind",
 	"severity", "state", "monitor", "target", "service", "memo", "probe", "organization",
 	"reason", "reason_code", "since", "ended", "url", "message", NULL};
+const char *const fill_page_names[] = {"action", "key", "title", NULL};
 
 /* The paths of most values in the message, in the order of fill_names. */
 static const char *const paths[] = {NULL, NULL, NULL, "type", "timestamp", "data.case", "data.kind",
@@ -40,22 +43,32 @@ static const char *const paths[] = {NULL, NULL, NULL, "type", "timestamp", "data
 	NULL};
 _Static_assert(ARRAY_LEN(paths) + 1 == ARRAY_LEN(fill_names), "each name has a place");
 
-struct facts *facts_new(const char *id, json_t *message)
+struct facts *facts_new_for_page(
+	const char *id, const struct notification *notification, const json_t *page)
 {
 	struct facts *facts = mem_alloc(sizeof(*facts));
-	facts->id = id;
-	facts->left_bytes = FILL_MAX_BYTES;
-	facts->notification = notification_of(message, &notification_for_programs);
-	ensure(facts->notification);          /* operators may see everything */
-	facts->notification->repeated = NULL; /* the receiver knows this from the id */
-	facts->text = notification_text(facts->notification);
+	*facts = (struct facts){.id = id,
+		.notification = notification,
+		.page = page,
+		.text = notification_text(notification),
+		.left_bytes = FILL_MAX_BYTES};
+	return facts;
+}
+
+struct facts *facts_new(const char *id, json_t *message)
+{
+	struct notification *notification = notification_of(message, &notification_for_programs);
+	ensure(notification);          /* operators may see everything */
+	notification->repeated = NULL; /* the receiver knows this from the id */
+	struct facts *facts = facts_new_for_page(id, notification, NULL);
+	facts->owned = notification;
 	return facts;
 }
 
 void facts_free(struct facts *facts)
 {
 	free(facts->text);
-	notification_free(facts->notification);
+	notification_free(facts->owned);
 	free(facts);
 }
 
@@ -69,6 +82,8 @@ static char *value_of(struct facts *facts, const char *name)
 			json_string_value(json_object_get(labels, name + strlen(LABEL)));
 		return mem_strdup(value ? value : "");
 	}
+	if (name_index(fill_page_names, name, -1) != -1)
+		return mem_strdup(member_text_or_empty(facts->page, name));
 	if (strcmp(name, "headline") == 0)
 		return mem_strdup(facts->notification->headline);
 	if (strcmp(name, "text") == 0)
@@ -202,13 +217,25 @@ static bool is_known(const char *name)
 	return name_index(fill_names, name, -1) != -1;
 }
 
-int fill_check(const char *template, char why[FILL_WHY_SIZE])
+bool fill_uses(const char *template, const char *name)
+{
+	bool found = false;
+	size_t before;
+	for (char *next; !found && (next = next_name(&template, &before)); free(next))
+		found = strcmp(next, name) == 0;
+	return found;
+}
+
+int fill_check(const char *template, bool is_pager, char why[FILL_WHY_SIZE])
 {
 	char hint[HINT_SIZE], *name;
 	size_t before;
 	while ((name = next_name(&template, &before))) {
-		bool known = is_known(name);
-		if (!known)
+		bool is_of_page = name_index(fill_page_names, name, -1) != -1;
+		bool known = is_of_page ? is_pager : is_known(name);
+		if (!known && is_of_page)
+			snprintf(why, FILL_WHY_SIZE, "{{%s}} needs format: pager", name);
+		else if (!known)
 			snprintf(why, FILL_WHY_SIZE,
 				"{{%.40s}} is not known%s; quorate-coordinator(8) lists the names",
 				name,

@@ -10,15 +10,22 @@
 #include "quorate/attr.h"
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 /* The valid placeholder names, besides "label.NAME"; NULL-terminated. */
 extern const char *const fill_names[];
+/* Those that only a pager has; NULL-terminated. */
+extern const char *const fill_page_names[];
 
 /* The placeholder values of one message. */
 struct facts;
 /* ID is that of MESSAGE. Both are borrowed. */
 struct facts *facts_new(const char *id, json_t *message);
+struct notification;
+/* The same for a pager. PAGE has a string for each of fill_page_names. All are borrowed. */
+struct facts *facts_new_for_page(
+	const char *id, const struct notification *notification, const json_t *page);
 void facts_free(struct facts *facts);
 
 enum fill_place {
@@ -41,6 +48,8 @@ json_t *fill_json(const json_t *template, struct facts *facts);
 
 #define FILL_WHY_SIZE 200
 /* Validates TEMPLATE. -1 and WHY: it has an unknown placeholder. */
-MUST_CHECK int fill_check(const char *template, char why[FILL_WHY_SIZE]);
+MUST_CHECK int fill_check(const char *template, bool is_pager, char why[FILL_WHY_SIZE]);
+/* Whether TEMPLATE has the placeholder NAME. */
+bool fill_uses(const char *template, const char *name);
 
 #endif

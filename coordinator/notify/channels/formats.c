@@ -21,7 +21,7 @@
 #include <string.h>
 
 const char *const webhook_formats[] = {
-	"standard", "cloudevents", "alertmanager", "mackerel", "pushover", NULL};
+	"standard", "cloudevents", "alertmanager", "mackerel", "pushover", "pager", NULL};
 
 /* Sets the member NAME of OUT to VALUE, if there is one. */
 static void set_text(json_t *out, const char *name, const char *value)
@@ -182,7 +182,7 @@ typedef json_t *(*make_fn)(const char *id, const struct notification *notificati
 
 static const struct {
 	const char *content_type;
-	make_fn make; /* NULL: Pushover, whose message depends on the custom body */
+	make_fn make; /* NULL: the message depends on other options of the channel */
 	bool single;
 } formats[FORMATS] = {
 	[FORMAT_STANDARD] = {"application/json", make_standard, false},
@@ -190,6 +190,7 @@ static const struct {
 	[FORMAT_ALERTMANAGER] = {"application/json", make_alertmanager, true},
 	[FORMAT_MACKEREL] = {"application/json", make_mackerel, true},
 	[FORMAT_PUSHOVER] = {"application/json", NULL, false},
+	[FORMAT_PAGER] = {"application/json", NULL, true},
 };
 
 char *format_message(enum webhook_format format, const char *id, json_t *message, json_t *own)

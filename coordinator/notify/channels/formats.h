@@ -14,12 +14,13 @@ enum webhook_format {
 	FORMAT_ALERTMANAGER, /* as Alertmanager sends to its webhooks, version 4 */
 	FORMAT_MACKEREL,     /* as Mackerel sends to its webhooks */
 	FORMAT_PUSHOVER,     /* the Message API of Pushover; the custom body adds the credentials */
+	FORMAT_PAGER, /* the actions of an incident, for an on-call tool; see webhook_pager.h */
 	FORMATS
 };
 extern const char *const webhook_formats[]; /* their names; NULL-terminated */
 
 /*
- * Converts MESSAGE with this ID to FORMAT; the caller frees the result. NULL: the format cannot
+ * Converts MESSAGE with this ID to FORMAT, which is not FORMAT_PAGER; the caller frees the result. NULL: the format cannot
  * represent it. Takes ownership of OWN, the custom body for Pushover; it is NULL for the other
  * formats.
  */

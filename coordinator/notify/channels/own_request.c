@@ -65,30 +65,30 @@ static enum fill_place place_of(const struct pairs *headers)
 /* ---- validation */
 
 /* PLACE is the path of TEMPLATE in the channel. */
-static void check_names(
-	const char *template, const char *path, const char *place, struct problems *problems)
+static void check_names(const char *template, bool is_pager, const char *path, const char *place,
+	struct problems *problems)
 {
 	char why[FILL_WHY_SIZE];
-	if (fill_check(template, why) == -1)
+	if (fill_check(template, is_pager, why) == -1)
 		problems_add_at(problems, path, place, "%s", why);
 }
 
-static void check_value(
-	const json_t *value, const char *path, const char *place, struct problems *problems)
+static void check_value(const json_t *value, bool is_pager, const char *path, const char *place,
+	struct problems *problems)
 {
 	const char *name;
 	const json_t *member;
 	size_t i;
 	if (json_is_string(value))
-		check_names(json_string_value(value), path, place, problems);
+		check_names(json_string_value(value), is_pager, path, place, problems);
 	json_array_foreach ((json_t *)(uintptr_t)value, i, member) {
 		char *inner = mem_printf("%s[%zu]", place, i);
-		check_value(member, path, inner, problems);
+		check_value(member, is_pager, path, inner, problems);
 		free(inner);
 	}
 	json_object_foreach ((json_t *)(uintptr_t)value, name, member) {
 		char *inner = mem_printf("%s.%s", place, name);
-		check_value(member, path, inner, problems);
+		check_value(member, is_pager, path, inner, problems);
 		free(inner);
 	}
 }
@@ -107,7 +107,8 @@ static bool is_header_name(const char *name)
 	return name[0] && name[strspn(name, token)] == '\0';
 }
 
-static void check_headers(const struct pairs *headers, const char *path, struct problems *problems)
+static void check_headers(
+	const struct pairs *headers, bool is_pager, const char *path, struct problems *problems)
 {
 	for (size_t i = 0; i < headers->n; i++) {
 		const struct pair *header = &headers->item[i];
@@ -118,22 +119,44 @@ static void check_headers(const struct pairs *headers, const char *path, struct 
 				"those of the transport and of the signature");
 		if (strpbrk(header->value, "\r\n"))
 			problems_add_at(problems, path, place, "a header must be a single line");
-		check_names(header->value, path, place, problems);
+		check_names(header->value, is_pager, path, place, problems);
 		free(place);
 	}
 }
 
-void own_request_check(const json_t *body, const struct pairs *headers, const char *path,
-	struct problems *problems)
+void own_request_check(const json_t *body, const struct pairs *headers, bool is_pager,
+	const char *path, struct problems *problems)
 {
 	const char *type = content_type(headers);
-	check_headers(headers, path, problems);
+	check_headers(headers, is_pager, path, problems);
 	if (!body)
 		return;
-	check_value(body, path, "body", problems);
+	check_value(body, is_pager, path, "body", problems);
 	if (json_is_string(body) && type && strcasestr(type, "json"))
 		problems_add_at(problems, path, "body",
 			"placeholders in a string cannot be escaped as JSON; write the fields of the JSON body as keys of the configuration");
+}
+
+static bool value_uses(const json_t *value, const char *name)
+{
+	const char *key;
+	const json_t *member;
+	size_t i;
+	json_array_foreach ((json_t *)(uintptr_t)value, i, member)
+		if (value_uses(member, name))
+			return true;
+	json_object_foreach ((json_t *)(uintptr_t)value, key, member)
+		if (value_uses(member, name))
+			return true;
+	return json_is_string(value) && fill_uses(json_string_value(value), name);
+}
+
+bool own_request_uses(const json_t *body, const struct pairs *headers, const char *name)
+{
+	for (size_t i = 0; i < headers->n; i++)
+		if (fill_uses(headers->item[i].value, name))
+			return true;
+	return value_uses(body, name);
 }
 
 /* ---- requests */

@@ -14,8 +14,10 @@ extern const struct field_custom own_body_custom;
 
 /* Adds a problem for each mistake in BODY (may be NULL) and HEADERS. PATH is that of the
  * channel. */
-void own_request_check(const json_t *body, const struct pairs *headers, const char *path,
-	struct problems *problems);
+void own_request_check(const json_t *body, const struct pairs *headers, bool is_pager,
+	const char *path, struct problems *problems);
+/* Whether BODY or HEADERS have the placeholder NAME where it is expanded. */
+bool own_request_uses(const json_t *body, const struct pairs *headers, const char *name);
 /* Expands the placeholders of BODY; the caller frees the result. */
 char *own_request_body(const json_t *body, const struct pairs *headers, struct facts *facts);
 /* Appends HEADERS with their placeholders expanded to LIST, and for BODY (may be NULL) a

@@ -10,6 +10,7 @@
 #include "coordinator/notify/channels/own_request.h"
 #include "coordinator/notify/channels/pushover.h"
 #include "coordinator/notify/channels/signature.h"
+#include "coordinator/notify/channels/webhook_pager.h"
 #include "coordinator/messages/notification.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -47,15 +48,17 @@ static void check_options(const void *object, const char *path, struct problems 
 	if (signing_keys_load(options->secret, options->secret_file, &keys, why) == -1)
 		problems_add_at(problems, path, "secret_file", "%s", why);
 	signing_keys_clear(&keys);
-	bool is_push = options->format == FORMAT_PUSHOVER;
+	bool is_push = options->format == FORMAT_PUSHOVER,
+	     is_pager = options->format == FORMAT_PAGER;
 	if (is_push && !(json_object_get(options->body, "token") &&
 			       json_object_get(options->body, "user")))
 		problems_add_at(problems, path, "body",
 			"the format pushover needs credentials; accepted: {token: APP-TOKEN, user: USER-KEY}");
-	if (options->body && options->format != FORMAT_STANDARD && !is_push)
+	if (options->body && options->format != FORMAT_STANDARD && !is_push && !is_pager)
 		problems_add_at(
 			problems, path, "format", "body is given too; accepted: one of the two");
-	own_request_check(options->body, &options->headers, path, problems);
+	own_request_check(options->body, &options->headers, is_pager, path, problems);
+	webhook_pager_check(options, path, problems);
 }
 
 static const char *const methods[] = {"POST", "PUT", "PATCH", NULL};
@@ -73,15 +76,27 @@ static const struct field option_fields[] = {
 		.doc = "The secret is read from this file instead, which others must not be able to read (mode 0600)."},
 	{.name = "format", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, format), .names = webhook_formats,
 		.fallback = "\"standard\"",
-		.doc = "The payload format: that of quorate, CloudEvents, the webhooks of Alertmanager or Mackerel, or Pushover."},
+		.doc = "The payload format: that of quorate, CloudEvents, the webhooks of Alertmanager or Mackerel, or Pushover. "
+			"With pager, an on-call tool gets incidents by the same rules as PagerDuty."},
 	{.name = "body", .type = FIELD_CUSTOM, .offset = offsetof(struct webhook_options, body), .flags = FIELD_SECRET,
 		.custom = &own_body_custom,
 		.doc = "A custom body: the fields of a JSON object, or a string. In its strings, "
-			"{{name}} is replaced by a value from the message."},
+			"{{name}} is replaced by a value from the message. With the format pager, it needs {{action}} and {{key}}."},
 	{.name = "headers", .type = FIELD_PAIRS, .offset = offsetof(struct webhook_options, headers), .flags = FIELD_SECRET,
 		.max = 20, .doc = "Additional headers; their values may also contain such placeholders."},
 	{.name = "method", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, method), .names = methods,
 		.fallback = "\"POST\"", .doc = "The HTTP method."},
+	/* These have no fallback, so that another format can reject them whenever they are given. */
+	{.name = "actions", .type = FIELD_OBJECT, .offset = offsetof(struct webhook_options, actions), .sub = &webhook_actions_schema,
+		.doc = "For the format pager: the tool's names for the actions. If omitted, they are trigger, acknowledge and resolve."},
+	{.name = "incidents", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, incidents), .names = paging_incidents_names,
+		.doc = "For the format pager. per_alert, the default: each alert has its own incident. per_cause: the outages of one host or parent "
+			"that wake together share one; this needs wake_after."},
+	{.name = "language", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, language), .names = notification_languages,
+		.doc = "For the format pager: the language of the messages. The default is that of the channel's organization, or else en."},
+	{.name = "audience", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, audience), .names = notification_audiences,
+		.doc = "For the format pager. For a customer, names of probes and people, internal addresses, memos and links are omitted, and so "
+			"are messages about probes and the coordinator. The default is operator."},
 };
 
 static const struct schema options_schema = {.name = "webhook", .fields = option_fields, .n_fields = ARRAY_LEN(option_fields),
@@ -239,6 +254,38 @@ static bool is_single(const void *options)
 		(enum webhook_format)((const struct webhook_options *)options)->format);
 }
 
+/* ---- the format pager */
+
+static struct post page_request(const void *arg, const struct page *page)
+{
+	const struct webhook *w = arg;
+	struct post post = webhook_pager_request(w->options, page);
+	post.method = methods[w->options->method];
+	post.url = w->options->webhook;
+	post.headers = make_headers(post.headers, &w->keys, page->id, post.body);
+	return post;
+}
+
+static struct delivery *page_start(
+	void *state, const struct outgoing *m, delivery_fn done, void *arg)
+{
+	const struct webhook *w = state;
+	const struct notification_style style = webhook_pager_style(w->options);
+	const struct paging_tool tool = {.curl = w->curl,
+		.style = &style,
+		.lacks_acknowledge = !webhook_pager_action(w->options, PAGE_ACKNOWLEDGE),
+		.request = page_request,
+		.arg = w};
+	return paging_start(&tool, m, done, arg);
+}
+
+static bool shares_incidents(const void *options)
+{
+	return ((const struct webhook_options *)options)->incidents == INCIDENTS_PER_CAUSE;
+}
+
+/* ---- the types */
+
 const struct channel_type webhook_channel = {
 	.options = &options_schema,
 	.is_single = is_single,
@@ -257,4 +304,13 @@ const struct channel_type pushover_channel = {
 	.close = webhook_close,
 	.start = webhook_start,
 	.cancel = post_cancel,
+};
+
+const struct channel_type webhook_pager_channel = {
+	PAGING_TRAITS,
+	.options = &options_schema,
+	.shares_incidents = shares_incidents,
+	.open = webhook_open,
+	.close = webhook_close,
+	.start = page_start,
 };

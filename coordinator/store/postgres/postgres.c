@@ -259,7 +259,7 @@ int postgres_connect_once(const struct store_place *place, char why[WHY_SIZE])
 }
 
 int postgres_read_level(const struct store_place *place, struct store_level *out,
-	int *lowest_version, char why[WHY_SIZE])
+	int *lowest_version, postgres_content_fn fn, void *arg, char why[WHY_SIZE])
 {
 	struct postgres_store *s = postgres_new(place, why);
 	int rc = -1;
@@ -272,7 +272,7 @@ int postgres_read_level(const struct store_place *place, struct store_level *out
 
 		out->min_version = min_version_of_store(&content, out->min_version);
 		*lowest_version = min_version_lowest(&content, out->min_version, NULL);
-		if (*lowest_version == -1)
+		if (*lowest_version == -1 || fn(arg, &content) == -1)
 			snprintf(why, WHY_SIZE, "the stored objects cannot be read with %s",
 				place->key_file);
 		else

@@ -15,6 +15,19 @@ export const CHANNEL_TYPES = {
     name: 'Webhook',
     keys: {
       webhook: { label: 'URL' },
+      incidents: {
+        help: 'アラートごとに作成するか（デフォルト）、同じホストや親モニターの障害を1件にまとめるかを選びます。まとめるには wake_after が必要です。',
+      },
+      actions: {
+        label: ['Action names', 'アクション名'],
+        help: 'ツールでのアクションの名前です。省略すると trigger、acknowledge、resolve になります。',
+      },
+      'actions.trigger': { label: ['Trigger', '作成'], help: 'インシデントを作成するアクションの、ツールでの名前です。' },
+      'actions.acknowledge': {
+        label: ['Acknowledge', '対応中'],
+        help: 'インシデントを対応中にするアクションの、ツールでの名前です。ツールにない場合は空欄にします。',
+      },
+      'actions.resolve': { label: ['Resolve', '解決'], help: 'インシデントを解決するアクションの、ツールでの名前です。' },
     },
   },
   email: {
@@ -170,8 +183,9 @@ export const CHANNEL_TYPES = {
   },
 };
 
-/** The form offers this webhook like a type. */
+/** The form offers these webhooks like types. */
 export const PUSHOVER = { webhook: 'https://api.pushover.net/1/messages.json', format: 'pushover' };
+export const PAGER = { webhook: '', format: 'pager', incidents: 'per_cause' };
 
 const keys = Object.entries(CHANNEL_TYPES).flatMap(([type, row]) => Object.entries(row.keys).map(([key, x]) => ({ type, key, ...x })));
 

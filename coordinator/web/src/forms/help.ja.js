@@ -233,8 +233,10 @@ export default {
   'channels.api_url': 'サービスの API のベース URL です。',
   'channels.secret':
     'whsec_ に続けて、24〜64 バイトを Base64 で入力します。鍵の切り替え中は、空白で区切って複数指定できます。空欄の場合は署名しません。',
-  'channels.format': 'ペイロードの形式です。quorate の標準形式、CloudEvents、Alertmanager、Mackerel、Pushover から選びます。',
-  'channels.body': '独自のボディを、JSON オブジェクトまたは文字列で指定します。文字列内の {{name}} はメッセージの値に置き換えられます。',
+  'channels.format':
+    'ペイロードの形式です。quorate の標準形式、CloudEvents、Alertmanager、Mackerel、Pushover から選びます。オンコールツールを選ぶと、PagerDuty と同じ規則でインシデントを送ります。',
+  'channels.body':
+    '独自のボディを、JSON オブジェクトまたは文字列で指定します。文字列内の {{name}} はメッセージの値に置き換えられます。オンコールツールでは {{action}} と {{key}} が必要です。',
   'channels.headers': '追加のヘッダーです。値には {{name}} も使えます。',
   'channels.method': 'HTTP メソッドです。',
   'channels.from_name': '通知の差出人の表示名です。省略すると quorate になります。',

@@ -6,7 +6,7 @@ import { Problem } from './form.jsx';
 import { lang, t } from '../i18n.js';
 import { labelOf, lookUp } from '../labels.js';
 import { ownOrganization, severalOrganizations, timeZoneOf } from '../organizations.js';
-import { CHANNEL_TYPES, PUSHOVER } from './channel_types.js';
+import { CHANNEL_TYPES, PAGER, PUSHOVER } from './channel_types.js';
 import { Control, Group, Pairs } from './controls.jsx';
 import { describe } from './help.js';
 import { NameField } from './name_field.jsx';
@@ -193,6 +193,11 @@ function fieldAt(c, root, name, bare) {
   return parent && field(c, parent, last, bare);
 }
 
+/** The webhooks that are offered like types, each after a related type. @type {Record<string, { format: string }>} */
+const WEBHOOK_AFTER = { gotify: PUSHOVER, pagerduty: PAGER };
+/** @param {unknown} format */
+const webhookWith = (format) => Object.values(WEBHOOK_AFTER).find((webhook) => webhook.format === format);
+
 /** Chooses the form of an object, and removes the members of the previous one. @param {{ node: Node }} props */
 function FormChoice({ node: { schema, value, write } }) {
   const forms = schema['x-forms'] ?? {},
@@ -202,11 +207,9 @@ function FormChoice({ node: { schema, value, write } }) {
     <Control
       label={t('l_type')}
       required
-      schema={{ enum: Object.keys(forms).flatMap((name) => (name === 'gotify' ? [name, PUSHOVER.format] : name)) }}
-      value={textAt(value, 'format') === PUSHOVER.format ? PUSHOVER.format : form}
-      write={(name) =>
-        write({ ...Object.fromEntries(rest), ...(name === PUSHOVER.format ? PUSHOVER : { ...CHANNEL_TYPES[name]?.initial, [name]: '' }) })
-      }
+      schema={{ enum: Object.keys(forms).flatMap((name) => [name, WEBHOOK_AFTER[name]?.format ?? []].flat()) }}
+      value={webhookWith(textAt(value, 'format'))?.format ?? form}
+      write={(name) => write({ ...Object.fromEntries(rest), ...(webhookWith(name) ?? { ...CHANNEL_TYPES[name]?.initial, [name]: '' }) })}
     />
   );
 }

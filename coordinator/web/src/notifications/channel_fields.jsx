@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // Which fields the form of a channel shows, and the inputs for those that are stored as secrets.
-import { CHANNEL_TYPES, PUSHOVER } from '../forms/channel_types.js';
+import { CHANNEL_TYPES, PAGER, PUSHOVER } from '../forms/channel_types.js';
 import { Control } from '../forms/controls.jsx';
 import { Picker } from '../forms/picker.jsx';
 import { REDACTED, formOf, isGeneratedSecret, textAt, withForm } from '../forms/schemas.js';
@@ -21,6 +21,8 @@ const ACCOUNTS = { email: { sender: 'email', key: 'server', logIn: ['user', 'pas
 
 /** The fields that have no effect with the other values of CHANNEL. @param {string} type @param {JsonObject} channel */
 function unused(type, channel) {
+  if (type === 'webhook')
+    return channel.format === PAGER.format ? ['digest', 'mass_flips'] : ['actions', 'incidents', 'language', 'audience'];
   if (type !== 'email') return CHANNEL_TYPES[type]?.unused ?? [];
   const google = ['refresh_token', 'service_account', 'private_key'];
   if (!channel.oauth) return ['tenant', 'client_id', 'client_secret', 'auth_url', ...google];
@@ -123,7 +125,12 @@ export function channelFields(channel, schema, c) {
   if (isPushover && maySetSecrets() && typeof channel.body !== 'string' && !textAt(channel.body, 'secret') && !c.stored?.body)
     controls.body = PushoverKeys;
   return {
-    first: [...required, ...(isPushover ? ['body'] : []), ...(account?.logIn ?? ['token', 'secret_key', 'client_secret', 'private_key'])],
+    first: [
+      ...required,
+      ...(isPushover ? ['body'] : []),
+      ...(channel.format === PAGER.format ? ['incidents', 'body', 'actions'] : []),
+      ...(account?.logIn ?? ['token', 'secret_key', 'client_secret', 'private_key']),
+    ],
     parts: { channel_message: ['language', 'audience', 'subject', 'text', 'html'] },
     omit: ['formerly', 'headers', ...(channel.customer ? ['audience'] : []), ...hidden], // headers must be a secret, whose text cannot be an object
     controls,

@@ -85,6 +85,7 @@ export default {
   channel_retry_all: 'Retry all of this channel',
   channel_by_email: 'Sent from {from}, through the shared mail server.',
   channel_by_twilio: 'Sent from {from}, through the shared Twilio account.',
+  o_pager: 'On-call tool (webhook)',
   o_pushover: 'Pushover',
   channel_pushover_token: 'Application token',
   channel_pushover_user: 'User key',

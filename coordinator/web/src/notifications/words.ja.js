@@ -85,6 +85,7 @@ export default {
   channel_retry_all: 'このチャネルの通知をすべて再送',
   channel_by_email: '共通のメールサーバーを使い、{from} から送信します。',
   channel_by_twilio: '共通の Twilio アカウントを使い、{from} から送信します。',
+  o_pager: 'オンコールツール（Webhook）',
   o_pushover: 'Pushover',
   channel_pushover_token: 'アプリケーショントークン',
   channel_pushover_user: 'ユーザーキー',

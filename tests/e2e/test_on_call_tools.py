@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: MIT
+"""Webhooks with the format pager, set up as docs/on-call-tools.md says. Scripted receivers stand in for the tools."""
+import json
+
+import yaml
+
+from lab import Lab, check, equal
+from needs import needs
+from peers import Receiver
+from test_pages import blocks
+
+V1 = "/api/v1"
+# The fields with the action and the key, and the actions that open and close.
+TOOLS = {"oncall": ("action", "key", ["trigger", "resolve"]),
+         "goalert": ("action", "dedup", ["open", "close"]),
+         "ilert": ("eventType", "alertKey", ["ALERT", "RESOLVE"]),
+         "incident-io": ("status", "deduplication_key", ["firing", "resolved"])}
+
+
+@needs(seconds=2)
+def test_on_call_recipes(lab: Lab) -> None:
+    """With each recipe, a test opens an incident and resolves it, from coordinator.yml and from an organization."""
+    recipes = [yaml.safe_load(text)["channels"][0] for _, _, text in blocks("docs/on-call-tools.md") if "channels:" in text]
+    tools = {name: Receiver(lab, name) for name in TOOLS}
+    c = lab.coordinator(wake_after="2m", channels=[{**recipe, "webhook": tools[recipe["name"]].url} for recipe in recipes],
+                        receivers={"allow": ["127.0.0.1/32"], "ports": [tool.port for tool in tools.values()]}).start()
+    for recipe in recipes:
+        secrets = {"webhook": tools[recipe["name"]].url} | ({"body": json.dumps(recipe["body"])} if "body" in recipe else {})
+        for member, value in secrets.items():
+            recipe[member] = {"secret": f"{recipe['name']}-{member}"}
+            c.api.must("PUT", f"{V1}/secrets/{recipe[member]['secret']}", {"value": value})
+    c.api.must("PUT", f"{V1}/receivers/default", {"channels": recipes})
+    for name, (action, key, expected) in TOOLS.items():
+        for channel in (name, f"default/{name}"):
+            equal(lab.cli(c, "channel", "test", channel).returncode, 0, f"the test of {channel}")
+        bodies = [d.json for d in tools[name].deliveries]
+        equal([body[action] for body in bodies], 2 * expected, f"the actions of {name}")
+        check(bodies[0][key] == bodies[1][key] != bodies[2][key] == bodies[3][key], f"one key for each test of {name}")
+
+
+@needs(seconds=2)
+def test_on_call_organization(lab: Lab) -> None:
+    """A pager follows the language of its organization and can reach a customer, while other webhooks still have neither option."""
+    tool = Receiver(lab, "tool")
+    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [tool.port]}).start()
+    c.api.must("POST", f"{V1}/organizations", {"name": "acme", "language": "ja"})
+    for name, value in {"url": tool.url, "format": "pager"}.items():
+        c.api.must("PUT", f"{V1}/secrets/acme%2F{name}", {"value": value})
+    hook = {"name": "hook", "webhook": {"secret": "acme/url"}, "customer": True}
+    hidden = c.api.call("PUT", f"{V1}/receivers/acme", {"channels": [{**hook, "format": {"secret": "acme/format"}}]})
+    equal(hidden.status, 422, "a format that routing cannot read")
+    c.api.must("PUT", f"{V1}/receivers/acme", {"channels": [hook, {**hook, "name": "tool", "format": "pager"}]})
+    for name in ("tool", "hook"):
+        equal(lab.cli(c, "channel", "test", f"acme/{name}").returncode, 0, f"the test of {name}")
+    check("テスト" in tool.deliveries[0].json["title"], "a Japanese title")
