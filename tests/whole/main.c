@@ -5,6 +5,7 @@
  * whole survey N    the same, but it only lists all that break a law
  * whole last-mile [N], whole last-mile-survey N   the same two with histories of the last mile
  * whole waking [N], whole waking-survey N         and with those of the guarantees and laws of waking
+ * whole twins FAMILY N  plays N histories of random, last-mile or waking, each also as its twin (twin.h)
  * whole pairs [TEXT] plays the pairs of kinds and actions whose names have TEXT; a whole name is traced
  * whole draw [last-mile|waking]  prints one random history
  * whole record FILE plays this history, and prints its record for tests/compare
@@ -171,6 +172,28 @@ static bool random_histories_pass(const struct family *f, uint64_t seed, int n, 
 	return failed == 0;
 }
 
+/* Also fails if the pager has got nothing to compare. */
+static bool twins_pass(const struct family *f, uint64_t seed, int n)
+{
+	struct history h;
+	size_t pages = 0;
+	int failed = 0;
+
+	for (int i = 0; i < n; i++) {
+		f->draw(&h, seed + (uint64_t)i);
+		struct trial t = trial_run(&h, 0);
+		pages += t.n_pages;
+		if (trial_twin_agrees(&h, &t))
+			continue;
+		printf("FAIL: SEED=%llu a webhook with the format pager gets other requests than PagerDuty\n",
+			(unsigned long long)seed + (unsigned)i);
+		failed++;
+	}
+	printf("%s%zu requests were compared\n%d passed, %d failed\n", pages ? "" : "FAIL: ", pages,
+		n - failed, failed);
+	return pages > 0 && failed == 0;
+}
+
 static bool is_killed(uint64_t seed, const char *law)
 {
 	const struct family *f = families;
@@ -229,6 +252,8 @@ int main(int argc, char **argv)
 		struct history h;
 		return history_read(&h, argv[2]) == -1 || !trial_print_record(&h);
 	}
+	if (strcmp(mode, "twins") == 0 && argc == 4 && family_named(argv[2]))
+		return !twins_pass(family_named(argv[2]), rng_seed(0, argv), atoi(argv[3]));
 	if (strcmp(mode, "pairs") == 0)
 		return !pairs_pass(argc > 2 ? argv[2] : "");
 	if (strcmp(mode, "kill") == 0 && argc == 4)

@@ -8,6 +8,7 @@
 #include "tests/whole/file.h"
 #include "tests/whole/last_mile/setting.h"
 #include "tests/whole/recipients.h"
+#include "tests/whole/twin.h"
 #include "tests/whole/waking/guarantees.h"
 
 #include <string.h>
@@ -24,7 +25,8 @@ static json_t *succeeded(json_t *response)
 static json_t *apply(const struct world *w)
 {
 	ensure(succeeded(client_call(
-		w->with[WITH_GUARANTEES] ? guarantees_file(w) : file_of(w), "POST " V1 "/apply")));
+		twin_convert(w->with[WITH_GUARANTEES] ? guarantees_file(w) : file_of(w)),
+		"POST " V1 "/apply")));
 	return json_true();
 }
 
@@ -47,7 +49,7 @@ void people_install(const struct world *w, char (*tokens)[PROBES_TOKEN_SIZE])
 	for (int c = 0; channel_names[c]; c++)
 		json_decref(
 			client_call(json_pack("{s:o}", "value",
-					    c == TO_PAGER ? json_sprintf("%032d", 0)
+					    c == TO_PAGER ? json_string(twin_pager_secret())
 							  : json_sprintf(RECIPIENTS_URL "%s/alerts",
 								    channel_names[c])),
 				"PUT " V1 "/secrets/%s", channel_names[c]));

@@ -25,6 +25,7 @@ whole-last-mile: $(BUILD)/tests/whole | $(SHARED)
 whole-waking: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)$(call brief,$@) $< $(wildcard tests/whole/waking/histories/*)
 	$(Q)$(call brief,$@-random) $< waking $(HISTORIES)
+	$(Q)$(call brief,$@-twins) $< twins waking $(or $(HISTORIES),$(if $(FULL),100,8))
 
 compare: $(BUILD)/tests/whole | $(SHARED)
 	+$(Q)$(if $(IN_SUITE),$(call brief,$@)) $(PYTHON) -B tests/compare/compare_releases.py $< $(addprefix --with ,$(WITH)) \

@@ -4,6 +4,7 @@
 #include "proto/base/mem.h"
 #include "tests/whole/client.h"
 #include "tests/whole/recipients.h"
+#include "tests/whole/twin.h"
 
 #include <stdlib.h>
 
@@ -87,7 +88,7 @@ void last_mile_install(const struct world *w)
 
 	set_secret("twilio", TWILIO_TOKEN);
 	set_secret("chat", RECIPIENTS_URL "chat/alerts");
-	set_secret("pager", "00000000000000000000000000000000");
+	set_secret("pager", twin_pager_secret());
 	json_object_set_new(file, "monitors", monitors(w));
 	json_object_set_new(file, "routes", routes(w));
 	if (w->with[WITH_CUSTOMER]) {
@@ -96,7 +97,7 @@ void last_mile_install(const struct world *w)
 			json_pack("{s:s, s:s, s:{s:s}}", "name", "own", "organization", CUSTOMER,
 				"slack", "secret", CUSTOMER "/chat"));
 	}
-	json_t *response = client_call(file, "POST /api/v1/apply");
+	json_t *response = client_call(twin_convert(file), "POST /api/v1/apply");
 	ensure(response);
 	json_decref(response);
 }
