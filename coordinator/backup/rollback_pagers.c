@@ -3,7 +3,6 @@
  * would let that version start, but would also page for every event, so the user has to decide. */
 #include "coordinator/backup/rollback.h"
 
-#include "coordinator/notify/channels/webhook.h"
 #include "coordinator/store/min_version.h"
 #include "coordinator/store/releases.h"
 #include "coordinator/store/sql.h"
@@ -19,19 +18,26 @@ static bool lacks_format(const struct release *release)
 	return release->reads.min_version < SINCE_0_10_0;
 }
 
+static bool is_pager(const json_t *channel)
+{
+	return text_same(value_text(channel, "format", ""), "pager");
+}
+
 bool rollback_print_file_pagers(const struct coordinator_conf *conf, const struct release *release)
 {
-	const struct channel_conf *channels = conf->channels.item;
+	json_t *file = schema_encode(&coordinator_conf_schema, SCHEMA_REDACT, conf), *channel;
 	bool found = false;
+	size_t i;
 
-	for (size_t i = 0; lacks_format(release) && i < conf->channels.n; i++) {
-		if (channel_type_of(&channels[i]) != &webhook_pager_channel)
+	json_array_foreach (json_object_get(file, "channels"), i, channel) {
+		if (!lacks_format(release) || !is_pager(channel))
 			continue;
 		printf("%s would not start, because the channel '%s' in coordinator.yml has format: pager.\n" ADVICE
 		       "\n",
-			release->name, channels[i].name);
+			release->name, value_text(channel, "name", ""));
 		found = true;
 	}
+	json_decref(file);
 	return found;
 }
 
@@ -42,7 +48,7 @@ static void print_pagers_of(void *arg, const struct id *id UNUSED, const json_t 
 	size_t i;
 
 	json_array_foreach (json_object_get(receivers, "channels"), i, channel)
-		if (channel_type_written(channel) == &webhook_pager_channel)
+		if (is_pager(channel))
 			printf("%s cannot use the channel '%s/%s', which has format: pager.\n" ADVICE
 			       "\n",
 				pagers->release->name,

@@ -14,15 +14,15 @@ enum webhook_format {
 	FORMAT_ALERTMANAGER, /* as Alertmanager sends to its webhooks, version 4 */
 	FORMAT_MACKEREL,     /* as Mackerel sends to its webhooks */
 	FORMAT_PUSHOVER,     /* the Message API of Pushover; the custom body adds the credentials */
-	FORMAT_PAGER, /* the actions of an incident, for an on-call tool; see webhook_pager.h */
+	FORMAT_PAGER,        /* incidents for an on-call tool: webhook_pager.h */
 	FORMATS
 };
 extern const char *const webhook_formats[]; /* their names; NULL-terminated */
 
 /*
- * Converts MESSAGE with this ID to FORMAT, which is not FORMAT_PAGER; the caller frees the result. NULL: the format cannot
- * represent it. Takes ownership of OWN, the custom body for Pushover; it is NULL for the other
- * formats.
+ * Converts MESSAGE with this ID to FORMAT, which is not FORMAT_PAGER; the caller frees the result.
+ * NULL: the format cannot represent it. Takes ownership of OWN, the custom body for Pushover; it is
+ * NULL for the other formats.
  */
 char *format_message(enum webhook_format format, const char *id, json_t *message, json_t *own);
 const char *format_content_type(enum webhook_format format);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The requests and responses of PagerDuty's Events API v2 (developer.pagerduty.com). paging.h decides which are sent. */
+/* The requests and responses of PagerDuty's Events API v2 (developer.pagerduty.com). paging.h
+ * decides which are sent. */
 #include "coordinator/notify/channels/pager.h"
 
 #include "coordinator/notify/channels/incident_key.h"
@@ -54,7 +55,7 @@ static json_t *payload_of(
 	return payload;
 }
 
-static char *event_of(const struct pager_options *options, const struct page *page)
+static char *event_of(const struct pager_options *options, const struct paging_event *page)
 {
 	const struct notification *notification = page->notification;
 	char *incident = incident_key_of(notification);
@@ -78,7 +79,8 @@ static char *event_of(const struct pager_options *options, const struct page *pa
 char *pager_event(const struct pager_options *options, json_t *message)
 {
 	struct notification *n = notification_of(message, &options->style);
-	const struct page page = {.notification = n, .action = n ? paging_action(n) : PAGE_NONE};
+	const struct paging_event page = {
+		.notification = n, .action = n ? paging_action(n) : PAGE_NONE};
 	char *out = page.action == PAGE_NONE ? NULL : event_of(options, &page);
 
 	notification_free(n);
@@ -99,7 +101,7 @@ static void classify_pagerduty(const struct post_response *response, struct deli
 		post_deny(response, "PagerDuty does not accept the integration key", out);
 }
 
-static struct post request_of(const void *arg, const struct page *page)
+static struct post request_of(const void *arg, const struct paging_event *page)
 {
 	const struct pager_options *options = arg;
 

@@ -158,7 +158,7 @@ static void on_response(void *arg, const struct delivery_result *result)
 }
 
 static struct post request_of(
-	const struct paging_tool *tool, const struct page *page, int64_t timeout_ms)
+	const struct paging_tool *tool, const struct paging_event *page, int64_t timeout_ms)
 {
 	struct post post = tool->request(tool->arg, page);
 
@@ -171,7 +171,7 @@ static struct post preceding_resolve(
 	const struct paging_tool *tool, const struct notification *n, const struct outgoing *m)
 {
 	char *id = mem_printf("resolve_%s", m->key);
-	const struct page page = {
+	const struct paging_event page = {
 		.notification = n, .action = PAGE_RESOLVE, .precedes_trigger = true, .id = id};
 	struct post post = request_of(tool, &page, m->timeout_ms);
 
@@ -183,7 +183,7 @@ struct delivery *paging_start(
 	const struct paging_tool *tool, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	struct notification *n = notification_of(m->message, tool->style);
-	const struct page page = {
+	const struct paging_event page = {
 		.notification = n, .action = n ? paging_action(n) : PAGE_NONE, .id = m->key};
 
 	if (page.action == PAGE_NONE ||

@@ -28,7 +28,7 @@ const char *paging_severity(enum severity severity);
 /* The title of the incident; the caller frees it. */
 char *paging_title(const struct notification *n, enum pager_incidents incidents);
 
-struct page {
+struct paging_event {
 	const struct notification *notification;
 	enum page_action action;
 	bool precedes_trigger; /* it is a resolve that only makes way for a new incident */
@@ -40,7 +40,7 @@ struct paging_tool {
 	const struct notification_style *style;
 	bool lacks_acknowledge;
 	/* The request for PAGE, without a timeout. All requests of an attempt have one URL. */
-	struct post (*request)(const void *arg, const struct page *page);
+	struct post (*request)(const void *arg, const struct paging_event *page);
 	const void *arg;
 };
 

@@ -86,7 +86,7 @@ static const struct field option_fields[] = {
 		.max = 20, .doc = "Additional headers; their values may also contain such placeholders."},
 	{.name = "method", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, method), .names = methods,
 		.fallback = "\"POST\"", .doc = "The HTTP method."},
-	/* These have no fallback, so that another format can reject them whenever they are given. */
+	/* These have no fallback, so that other formats can reject every value. */
 	{.name = "actions", .type = FIELD_OBJECT, .offset = offsetof(struct webhook_options, actions), .sub = &webhook_actions_schema,
 		.doc = "For the format pager: the tool's names for the actions. If omitted, they are trigger, acknowledge and resolve."},
 	{.name = "incidents", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, incidents), .names = paging_incidents_names,
@@ -256,7 +256,7 @@ static bool is_single(const void *options)
 
 /* ---- the format pager */
 
-static struct post page_request(const void *arg, const struct page *page)
+static struct post page_request(const void *arg, const struct paging_event *page)
 {
 	const struct webhook *w = arg;
 	struct post post = webhook_pager_request(w->options, page);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The channel type for programs: Standard Webhooks 1.0.0. Two of its formats reach people instead. */
+/* The channel type for programs: Standard Webhooks 1.0.0. Two formats reach people instead. */
 #ifndef QUORATE_NOTIFY_WEBHOOK_H
 #define QUORATE_NOTIFY_WEBHOOK_H
 

@@ -133,13 +133,14 @@ static void classify_preceding(const struct post_response *response, struct deli
 }
 
 /* The default body. A custom one takes the action, the key and the title from it. */
-static json_t *plain_body(const struct webhook_options *options, const struct page *page)
+static json_t *plain_body(const struct webhook_options *options, const struct paging_event *page)
 {
 	const struct notification *n = page->notification;
 	char *key = incident_key_of(n), *text = notification_text(n);
-	char *title = paging_title(n, options->incidents == UNSET
-					      ? INCIDENTS_PER_ALERT
-					      : (enum pager_incidents)options->incidents);
+	/* A title per cause ends with the failure, which would contradict a recovery. */
+	bool names_cause =
+		options->incidents == INCIDENTS_PER_CAUSE && page->action == PAGE_TRIGGER;
+	char *title = paging_title(n, names_cause ? INCIDENTS_PER_CAUSE : INCIDENTS_PER_ALERT);
 	json_t *body = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s*, s:s*}", "action",
 		webhook_pager_action(options, page->action), "key", key, "title", title, "text",
 		text, "severity", paging_severity(n->event.alert.severity), "timestamp",
@@ -153,7 +154,8 @@ static json_t *plain_body(const struct webhook_options *options, const struct pa
 	return body;
 }
 
-struct post webhook_pager_request(const struct webhook_options *options, const struct page *page)
+struct post webhook_pager_request(
+	const struct webhook_options *options, const struct paging_event *page)
 {
 	json_t *plain = plain_body(options, page);
 	struct facts *facts = facts_new_for_page(page->id, page->notification, plain);
