@@ -443,6 +443,7 @@ const struct translation catalog_ja[] = {
 		"このチャネルにはまだアラートが届きません。ルートの 'to' に指定してください"},
 	{"no member of the rota '%s' has '%s', so '%s' uses their other ways; add it to the people",
 		"当番表 '%s' には '%s' を持つメンバーがいないため、'%s' はほかの連絡方法を使います。担当者に追加してください"},
+	{"no monitor has %s", "%sを持つモニターはありません"},
 	{"no monitor of its organizations has %s", "対象の組織に%sを持つモニターはありません"},
 	{"no monitor of organization '%s' has %s", "組織 '%s' に%sを持つモニターはありません"},
 	{"organization '%s' does not yet have a monitor with %s", "組織 '%s' には%sを持つモニターがまだありません"},

@@ -47,7 +47,9 @@ static void report_missing(struct selector_search *s, const char *member, const 
 {
 	char message[SELECTOR_MESSAGE_SIZE];
 
-	if (!s->organization)
+	if (!s->organization && !s->route)
+		tr_format(message, sizeof(message), "no monitor has %s", what);
+	else if (!s->organization)
 		tr_format(message, sizeof(message), "no monitor of its organizations has %s", what);
 	else if (selects_any(s, (struct strings){0}, (struct pairs){0}))
 		tr_format(message, sizeof(message), "no monitor of organization '%s' has %s",

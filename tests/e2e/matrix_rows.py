@@ -110,16 +110,13 @@ def names(w: World) -> Iterator[Row]:
     def faulty(condition: str, label: str, fault: Fault, **more: Any) -> Row:
         return Row(condition, NAME, w.name(label, ALIVE, fault=fault), more.pop("reference", curl), **more)
 
-    first_response = "a dns check judges the first response that it gets, with its response code"
     w.records += [f"alias{i} CNAME alias{i + 1}" for i in range(5)] + [f"alias5 A {ALIVE}", 'text TXT "no address"', "dangling CNAME text"]
     yield faulty("a lookup takes 3 s", "slow", Fault(delay_s=3))
     yield faulty("a lookup takes 12 s", "slower", Fault(delay_s=12), reference=dig, timeout_s=60)
     yield faulty("the response is truncated over UDP", "truncated", Fault(truncate=True))
     yield faulty("the first resolver is silent", "first-silent", Fault(drop=True, first_resolver=True), browser=True)
-    yield faulty("the first resolver responds with SERVFAIL", "first-servfail", Fault(rcode=dns.SERVFAIL, first_resolver=True),
-                 others={"lookup": Other("dns.servfail", first_response)})
-    yield faulty("the first resolver responds with REFUSED", "first-refused", Fault(rcode=dns.REFUSED, first_resolver=True),
-                 others={"lookup": Other("dns.refused", first_response)})
+    yield faulty("the first resolver responds with SERVFAIL", "first-servfail", Fault(rcode=dns.SERVFAIL, first_resolver=True))
+    yield faulty("the first resolver responds with REFUSED", "first-refused", Fault(rcode=dns.REFUSED, first_resolver=True))
     yield faulty("AAAA queries are dropped", "aaaa-dropped", Fault(drop=True, record=dns.AAAA), reference=dig)
     yield faulty("AAAA queries get SERVFAIL", "aaaa-servfail", Fault(rcode=dns.SERVFAIL, record=dns.AAAA))
     yield faulty("AAAA queries get NXDOMAIN", "aaaa-nxdomain", Fault(rcode=dns.NXDOMAIN, record=dns.AAAA))

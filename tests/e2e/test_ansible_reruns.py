@@ -108,7 +108,7 @@ def test_ansible_region_rename(lab: Lab) -> None:
     check("'new' is not a registered region" in (done := apply_stale("new")).stderr and done.returncode, done.stderr)
     equal(c.api.must("GET", "/api/v1/monitors/m0")["regions"], ["newer"], "the monitor after a file with the former name")
     for done in (apply_stale("old"), lab.cli(c, "monitor", "set", "m4", "--region", "other")):
-        check("so it is not checked" in done.stderr and done.returncode == 0, done.stderr)
+        check("no probe has joined in its regions" in done.stderr and done.returncode == 0, done.stderr)
 
 
 @needs(seconds=1)

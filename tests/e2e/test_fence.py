@@ -53,10 +53,10 @@ def test_announced_allow_list(lab):
     check("refused by  frankfurt-1" in out.replace("refused by ", "refused by  ").replace("   ", "  "), f"explain says nothing of it: {out}")
 
     there = {"regions": ["frankfurt"], "interval": "5s"}
-    refused(c, "target", "frankfurt-1 (frankfurt) may not contact 127.0.0.1", 'allow: ["127.0.0.1"]', tcp=target, **there)
-    refused(c, "target", "frankfurt-1 (frankfurt) may not connect to port 22", 'ports: ["22"]', tcp="shop.example.com:22", **there)
+    refused(c, "target", "frankfurt-1 (frankfurt) may not contact 127.0.0.1", '''add "127.0.0.1" to the list 'allow' ''', tcp=target, **there)
+    refused(c, "target", "frankfurt-1 (frankfurt) may not connect to port 22", "add 22 to the list 'ports'", tcp="shop.example.com:22", **there)
     refused(c, "interval", "checks no more often than every 5s", tcp="shop.example.com:443", regions=["frankfurt"], interval="4s")
-    refused(c, "request.method", "sends no HEAD", "methods: [HEAD]", http="https://shop.example.com/", request={"method": "HEAD"}, **there)
+    refused(c, "request.method", "sends no HEAD", "add HEAD to the list 'methods'", http="https://shop.example.com/", request={"method": "HEAD"}, **there)
     done = lab.cli(c, "monitor", "add", "deep", "--tcp", target, "--region", "frankfurt", "--interval", "5s")
     check(done.returncode == 1 and "may not contact 127.0.0.1" in done.stderr, f"the command line: {done}")
 

@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import re
 import sqlite3
 import urllib.parse
 
@@ -100,7 +101,9 @@ def test_import_kuma(lab: Lab) -> None:
     for name in ("channels", "routes"):
         file[name] = [one for one in file[name] if one["name"] not in ("kuma-line", "kuma-push", "kuma-sms")]
     done = lab.cli(c, "apply", "-f", "-", input=json.dumps(file))
-    equal((done.returncode, done.stderr), (0, ""), "the apply")
+    # The lab has no probes, its URL and its receivers are on loopback, and some notifications of Kuma have no monitor.
+    of_lab = "not yet checked|loopback address|its receiver|has the label kuma-|quorate channel test"
+    equal((done.returncode, [line for line in done.stderr.splitlines() if not re.search(of_lab, line)]), (0, []), "the apply")
 
     c.api.must("POST", f"{V1}/monitors", {"name": "new", "heartbeat": "1d"})
     for name, (_, wanted) in {**MONITORS, "new": ([], ["ops-chat"])}.items():

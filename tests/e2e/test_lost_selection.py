@@ -20,7 +20,7 @@ ALL = [*OF_SERVICE, *OF_LABEL, "component 'Named' of status page 'page'"]
 def start(lab: Lab) -> Coordinator:
     """With the channels `chat` and `phone`, and no route."""
     receiver = Receiver(lab)
-    c: Coordinator = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [receiver.port]}).start()
+    c: Coordinator = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [receiver.port]}, url="https://monitor.example.net").start()
     equal(lab.cli(c, "secret", "set", "hook", input=receiver.url).returncode, 0, "setting the secret")
     c.api.must("POST", f"{V1}/apply", {"channels": [{"name": name, "webhook": {"secret": "hook"}} for name in ("chat", "phone")]})
     return c
@@ -84,7 +84,7 @@ def test_first_route(lab: Lab) -> None:
                          ({"routes": [shop, both]}, None),
                          ({"routes": [shop], "monitors": [{**OTHER, "service": "shop"}, {**OTHER, "name": "new"}]}, None),
                          ({"routes": [{"name": "quiet", "services": ["shop"], "silent": True}]}, None)):
-        found = warnings(c.api.must("POST", f"{V1}/apply", {**file, "dry_run": True}))
+        found = [w for w in warnings(c.api.must("POST", f"{V1}/apply", {**file, "dry_run": True})) if "first route" in w]
         check(len(found) == 1 and wanted in found[0] if wanted else not found, f"{file}: {found}")
     done = lab.cli(c, "route", "add", "typo", "services=[shpo]", "to=chat")
     check(done.returncode == 0 and "has the service 'shpo'" in done.stderr and "first route" in done.stderr, done.stderr)

@@ -4,6 +4,7 @@ import json
 
 from lab import Lab, check, equal
 from needs import needs
+from peers import Receiver
 
 CASES = [("--registration example.co.jp", None), ("--registration example.de", "publishes no expiry date"),
          ("--registration www.example.com", "registration of example.com"), ("--registration co.jp", "expect no expiry date"),
@@ -20,12 +21,13 @@ CASES = [("--registration example.co.jp", None), ("--registration example.de", "
 @needs(seconds=8)
 def test_monitor_warnings(lab: Lab) -> None:
     """Domains without an expiry date, a loss threshold out of reach, an address of another family, and parts of a target."""
-    c = lab.coordinator().start()
+    c = lab.coordinator(channels=[Receiver(lab).channel], url="https://monitor.example.net").start()
     lab.regions(c, ["tokyo"])
     for i, (options, words) in enumerate(CASES):
         done = lab.cli(c, "monitor", "add", f"m{i}", *options.split())
         equal(done.returncode, 0, done.stderr)
-        check(words in done.stderr if words else "warning:" not in done.stderr, f"{options}: {done.stderr}")
+        check(words in done.stderr if words else done.stderr.count("warning:") == done.stderr.count("not yet checked"),
+              f"{options}: {done.stderr}")
         if "tls://" in options or "grpcs://" in options:
             equal(json.loads(lab.cli(c, "monitor", "show", f"m{i}", "--output", "json").stdout)["request"]["tls"], True, options)
     for i, (schedule, warned) in enumerate([("1d", True), ("30 3 * * *", False)]):

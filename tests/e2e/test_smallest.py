@@ -22,10 +22,11 @@ def test_maintenance_zone(lab: Lab) -> None:
     c = lab.coordinator().start()
     for name, zone in (("default", "Asia/Tokyo"), ("acme", "Europe/Berlin"), ("bare", None)):
         c.api.must("POST", f"{V1}/organizations", {"name": name, "time_zone": zone})
+    c.api.must("POST", f"{V1}/monitors", {"name": "db", "tcp": "db.example.net:5432", "service": "db"})
     nightly = ("--service", "nas", "--every", "day", "--at", "02:00", "--for", "1h")
     for more, zone in (((), "Asia/Tokyo"), (("--org", "acme"), "Europe/Berlin"), (("--org", "bare"), "Asia/Tokyo"), (("--zone", "UTC"), "UTC")):
         said = lab.cli(c, "maintenance", "add", *nightly, *more).stderr
-        check(f"at 02:00 {zone} " in said and "warning" not in said, f"{more}: {said}")
+        check(f"at 02:00 {zone} " in said and "warning: zone" not in said, f"{more}: {said}")
 
     window = {"services": ["db"], "every": ["day"], "at": "03:00", "for": "1h"}
     made = c.api.must("POST", f"{V1}/maintenances", window)

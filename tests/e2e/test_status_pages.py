@@ -106,7 +106,7 @@ def test_status_page_unknown(lab: Lab) -> None:
     coordinator, _ = set_up(lab)
     components = ["--component", "Shop=service:shop", "--component", "Typo=service:shopp"]
     said = lab.cli(coordinator, "status-page", "add", "acme", "--org", "acme", *components)
-    check("'Typo' has no monitor" in said.stderr, f"a warning: {said.stderr!r}")
+    check("components[1].services: no monitor of organization 'acme' has the service 'shopp'" in said.stderr, f"a warning: {said.stderr!r}")
     equal(headline(page(coordinator, "acme")), "All monitored systems operational", "the headline")
     cli(lab, coordinator, "set", "acme", *components[:2])
     equal(headline(page(coordinator, "acme")), "All systems operational", "the headline")

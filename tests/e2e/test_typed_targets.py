@@ -225,7 +225,7 @@ def test_edited_list_again(lab: Lab) -> None:
         return done.returncode, done.stderr
 
     add("Name,URL\nsame,a.test\nmoved,b.test\nold,c.test\n")
-    warnings = [line for line in add("Name,URL\nsame,a.test\nmoved,d.test\nnew,c.test\n")[1].splitlines() if "warning" in line]
+    warnings = [line for line in add("Name,URL\nsame,a.test\nmoved,d.test\nnew,c.test\n")[1].splitlines() if "warning" in line and "not yet" not in line]
     check(len(warnings) == 2 and "'moved' still checks https://b.test/" in warnings[0] and "'old' already checks" in warnings[1], str(warnings))
     rows = "Organization,Name,URL\nacme,portal,e.test\n"
     equal(add(rows.replace("portal", "alone"))[0], 0, "the status while there is only one organization")
