@@ -70,8 +70,8 @@ char *restriction_text(enum restriction restriction, const struct capabilities *
 /* Like restriction_text(), in the current language (i18n.h), for error messages. */
 char *restriction_text_translated(enum restriction restriction, const struct capabilities *can,
 	const struct monitor *m, char out[RESTRICTION_TEXT_SIZE]);
-/* Writes what lifts RESTRICTION for M, in the current language: "upgrade the probe". Returns OUT. */
 #define RESTRICTION_REMEDY_SIZE 256
+/* Writes what lifts RESTRICTION for M, in the current language. Returns OUT. */
 char *restriction_remedy(
 	enum restriction restriction, const struct monitor *m, char out[RESTRICTION_REMEDY_SIZE]);
 /* The same for an ADDRESS that a probe may not contact. */

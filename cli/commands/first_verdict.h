@@ -13,8 +13,8 @@ void first_verdicts_print(struct cli *cli, const json_t *monitors);
 /* For scripts: prints only the notices about redirects, to standard error, and waits only briefly
  * for the first results. */
 void first_verdicts_note(struct cli *cli, const json_t *monitors);
-/* For apply: waits a few seconds for the first of MONITORS (objects with an "id"), and warns of those
- * that are down or cannot be checked. */
+/* For apply: waits a few seconds for the first of MONITORS (objects with an "id"), and warns of
+ * those that are down or cannot be checked. */
 void first_verdicts_warn(struct cli *cli, const json_t *monitors);
 /* Warns on standard error if EXPLANATION says that redirects end on another site, or lead through
  * plain HTTP. */

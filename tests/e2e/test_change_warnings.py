@@ -15,6 +15,7 @@ SHOP = {"name": "shop", "http": "http://127.0.0.1:9/", "service": "shop", "label
 CHAT, PAGER = ({"name": name, "webhook": {"secret": "url"}} for name in ("chat", "pager"))
 REST = {"name": "rest", "default": True, "to": ["chat"]}
 OFFICE = {"name": "office", "to": ["chat"], "every": ["mon-fri"], "at": "09:00", "for": "8h"}
+SHIFTS = [{"name": f"shift{i}", "to": ["chat"], "every": ["day"], "at": f"{2 * i:02}:00", "for": "2h", "zone": "UTC"} for i in range(12)]
 ROTA = {"name": "oncall", "members": ["chat"], "from": "2020-01-06"}
 WORKS = {"monitors": [SHOP], "channels": [CHAT]}
 ROUTED = {**WORKS, "routes": [REST]}
@@ -29,6 +30,8 @@ ROWS: list[tuple[dict[str, Any], dict[str, Any], str | None]] = [
     (ROUTED, {"routes": [{"name": "rest", "to": ["chat"], "severities": ["warning"]}]}, "notify nobody.*severities critical.*shop"),
     (ROUTED, {"routes": [{**OFFICE, "name": "rest"}]}, "outside the hours.*shop"),
     (ROUTED, {"routes": [OFFICE]}, None),
+    (ROUTED, {"routes": [{**SHIFTS[0], "name": "rest"}, *SHIFTS[1:]]}, None),
+    (ROUTED, {"routes": [{**SHIFTS[0], "name": "rest"}, *SHIFTS[1:-1], {**SHIFTS[-1], "for": "1h"}]}, "outside the hours"),
     ({**WORKS, "routes": [{"name": "web", "services": ["shop"], "to": ["chat"]}]},
      {"monitors": [{**SHOP, "name": "wiki", "service": "wiki"}]}, "no route matches"),
     (ROUTED, {"channels": [PAGER]}, "channel does not yet get alerts"),

@@ -72,7 +72,7 @@ static void journeys_need_all_their_methods(void **state UNUSED)
 		.steps = {steps, 2}};
 	struct probe_conf conf;
 	struct policy policy = {0};
-	char words[RESTRICTION_TEXT_SIZE];
+	char words[RESTRICTION_REMEDY_SIZE];
 	load("{methods: [GET]}", &conf);
 	bounds_policy(&conf, &policy);
 	assert_int_equal(bounds_check(&conf, &policy, &m), RESTRICTION_METHOD);

@@ -68,8 +68,8 @@ static int apply(
 	const struct plan_source source = {.name = name, .prune = true, .prune_max = 1};
 	struct transaction *t = begin(w, NULL);
 	json_t *lists = json(text), *result;
-	struct applying *a = apply_new(
-		w->registry, &(struct apply_request){lists, &source, ROLE_OPERATOR, t, NULL});
+	struct applying *a =
+		apply_new(w->registry, &(struct apply_request){lists, &source, ROLE_OPERATOR, t});
 	size_t i;
 
 	while (apply_step_early(a))

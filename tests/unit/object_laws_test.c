@@ -258,9 +258,8 @@ static char *apply(struct world *w, json_t *lists, struct run run)
 		.name = run.source, .scope = run.scope, .prune = run.prune, .prune_max = 100};
 	struct transaction *t = transaction_new(w->registry,
 		&(struct actor){.scope = run.scope, .name = SAMPLE_PERSON, .from_file = true});
-	struct applying *a =
-		apply_new(w->registry, &(struct apply_request){lists, &source,
-					       run.scope ? ROLE_ADMIN : ROLE_OPERATOR, t, NULL});
+	struct applying *a = apply_new(w->registry,
+		&(struct apply_request){lists, &source, run.scope ? ROLE_ADMIN : ROLE_OPERATOR, t});
 	char *results;
 
 	problems = (struct problems){0};

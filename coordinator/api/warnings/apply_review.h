@@ -16,7 +16,7 @@ struct apply_review {
 
 /*
  * Does a small part of the work, and returns false when only review_wait() and review_finish() are
- * left. T is checked, current and not entered. T and RESULTS are NULL for an apply of monitors only.
+ * left. T is checked, current and not entered. T and RESULTS are NULL if it has only monitors.
  */
 bool apply_review_step(struct apply_review *a, struct transaction *t, const struct plan *plan,
 	const json_t *results);

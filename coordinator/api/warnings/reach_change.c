@@ -3,7 +3,7 @@
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/alerts/routing.h"
-#include "coordinator/calendar/recurrence.h"
+#include "coordinator/api/warnings/route_hours.h"
 #include "coordinator/registry/consequences.h"
 #include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/object.h"
@@ -17,8 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define AHEAD_MS          (7 * DAY_MS)
-#define INSTANTS_MAX      32 /* the bits of verdict.unreached */
+#define INSTANTS_MAX      64 /* the bits of verdict.unreached */
 #define MONITORS_PER_STEP 32
 
 enum side { BEFORE, AFTER, SIDES };
@@ -31,7 +30,7 @@ struct changed_receivers {
 /* What the planner says about the monitors that one combination of routes selects. */
 struct class_verdict {
 	UT_hash_handle hh;
-	uint32_t unreached; /* a bit for each instant */
+	uint64_t unreached; /* a bit for each instant */
 	bool is_silent, is_routed;
 	json_t *lost_channels; /* see struct reach_loss */
 	char selection[];      /* a character for each route */
@@ -43,7 +42,7 @@ struct organization_reach {
 	size_t n_instants;
 	struct planner_routing *routing[SIDES][INSTANTS_MAX]; /* made when they are needed */
 	struct class_verdict *verdicts[SIDES];
-	/* With its first route: the channels that got all outages, and still exist. Otherwise NULL. */
+	/* With its first route: the remaining channels that got all outages. Otherwise NULL. */
 	json_t *kept_channels;
 	/* It has no routes, and a channel was written, which is expected to close any gap. */
 	bool has_new_channel;
@@ -90,37 +89,6 @@ static const struct receivers *provider_on(
 }
 
 /* ---- an organization */
-
-static void add_instant(struct organization_reach *o, int64_t wall_ms)
-{
-	for (size_t i = 0; i < o->n_instants; i++)
-		if (o->instant_wall_ms[i] == wall_ms)
-			return;
-	if (o->n_instants < INSTANTS_MAX && wall_ms > o->instant_wall_ms[0])
-		o->instant_wall_ms[o->n_instants++] = wall_ms;
-}
-
-static void add_hours(struct organization_reach *o, const struct receivers *rc)
-{
-	for (size_t i = 0; rc && i < rc->routes.n; i++) {
-		const struct alert_route *route = (const struct alert_route *)rc->routes.item + i;
-		struct window w = {.to_wall_ms = o->instant_wall_ms[0]};
-
-		if (route->every.n == 0 || !route_selects(route, rc->organization, o->name))
-			continue;
-		const struct recurrence hours = {.every = route->every,
-			.minute = recurrence_minute(route->at),
-			.for_ms = route->for_ms,
-			.zone = receivers_zone(rc, route->zone),
-			.from_wall_ms = -1,
-			.to_wall_ms = -1};
-		while (w.to_wall_ms < o->instant_wall_ms[0] + AHEAD_MS &&
-			recurrence_window(&hours, w.to_wall_ms, &w)) {
-			add_instant(o, w.from_wall_ms);
-			add_instant(o, w.to_wall_ms);
-		}
-	}
-}
 
 /* The channels that get ALERT, as the keys of a new object. */
 static json_t *recipients_of(
@@ -185,11 +153,12 @@ static struct organization_reach *get_organization(struct reach_change *x, const
 		return o;
 	o = mem_alloc(sizeof(*o) + strlen(name) + 1);
 	memcpy(o->name, name, strlen(name) + 1);
-	o->instant_wall_ms[o->n_instants++] = x->now_wall_ms;
-	for (int side = AFTER; side >= BEFORE; side--) {
-		add_hours(o, receivers_on(x, (enum side)side, name));
-		add_hours(o, provider_on(x, (enum side)side, name));
-	}
+	const struct receivers *all[] = {receivers_on(x, BEFORE, name),
+		receivers_on(x, AFTER, name), provider_on(x, BEFORE, name),
+		provider_on(x, AFTER, name)};
+
+	o->n_instants = route_hours_sample(
+		all, ARRAY_LEN(all), name, x->now_wall_ms, o->instant_wall_ms, INSTANTS_MAX);
 	if (changed)
 		compare_receivers(x, o, changed->rc);
 	HASH_ADD_STR(x->organizations, name, o);
@@ -249,7 +218,7 @@ static void run_planner(const struct reach_change *x, struct organization_reach 
 		struct planner_history history = {0};
 
 		if (routing_run(routing, &alert, &history, o->instant_wall_ms[i]).reaches_nobody)
-			v->unreached |= UINT32_C(1) << i;
+			v->unreached |= UINT64_C(1) << i;
 		routing_clear_history(&history);
 		if (v->lost_channels)
 			note_lost_channels(v, o->kept_channels,
@@ -292,7 +261,7 @@ static enum reach_gap gap_of(const struct reach_change *x, const struct organiza
 {
 	const struct receivers *rc = receivers_on(x, AFTER, o->name);
 
-	if (v->unreached != UINT32_MAX >> (INSTANTS_MAX - o->n_instants))
+	if (v->unreached != UINT64_MAX >> (INSTANTS_MAX - o->n_instants))
 		return GAP_HOURS;
 	if (!has_channel(rc))
 		return has_channel(receivers_on(x, BEFORE, o->name)) ? GAP_NO_CHANNEL
@@ -310,7 +279,7 @@ static void compare_monitor(struct reach_change *x, const struct monitor *old,
 	if (after->unreached == 0 && json_object_size(after->lost_channels) == 0)
 		return;
 	const struct class_verdict *before = old ? judge_monitor(x, BEFORE, old) : NULL;
-	uint32_t known = before && !o->has_new_channel ? before->unreached : 0;
+	uint64_t known = before && !o->has_new_channel ? before->unreached : 0;
 	const struct reach_loss loss = {.monitor = now,
 		.is_changed = is_changed,
 		.gap = after->unreached & ~known ? gap_of(x, o, after) : GAP_NONE,

@@ -2,8 +2,8 @@
 /*
  * Finds the monitors whose outages lose recipients by a change of monitors or of receivers. The
  * planner decides, as it would for a real outage. The hours of routes make the result depend on the
- * time, so it runs for now and for each start and end of such hours in the coming week. Monitors
- * that the same routes select share these runs.
+ * time, so it runs for each case of the coming week (route_hours.h). Monitors that the same routes
+ * select share these runs.
  */
 #ifndef QUORATE_API_WARNINGS_REACH_CHANGE_H
 #define QUORATE_API_WARNINGS_REACH_CHANGE_H
@@ -25,7 +25,7 @@ struct reach_loss {
 	const struct monitor *monitor; /* as it will be */
 	bool is_changed;               /* the monitor is part of the change */
 	enum reach_gap gap;            /* GAP_NONE if it was no better before */
-	/* The keys are the channels that it loses by its organization's first route; may be NULL. */
+	/* As keys, the channels that it loses by its organization's first route; may be NULL. */
 	const json_t *lost_channels;
 };
 typedef void (*reach_loss_fn)(void *arg, const struct reach_loss *loss);

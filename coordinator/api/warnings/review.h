@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * The review of a change warns of what is valid but cannot work: an outage that would notify nobody,
- * a channel that is never used or cannot be reached, a monitor that cannot be checked. It is only
- * about the objects that the change writes, and about what the change makes worse. A warning is
- * given once, at the first object that it concerns, and names the others. It never rejects anything.
+ * The review of a change warns of what is valid but cannot work: an outage that would notify
+ * nobody, a channel that is never used or cannot be reached, a monitor that cannot be checked. It
+ * is only about the objects that the change writes, and about what the change makes worse. A
+ * warning is given once, at the first object that it concerns, and names the others. It never
+ * rejects anything.
  *
  * Add the receivers, then the monitors, call review_step() until it is done, wait with
  * review_wait(), and call review_finish(). For an apply, its transaction is entered in each call.

@@ -4,6 +4,7 @@
 
 #include "coordinator/notify/channel.h"
 #include "coordinator/registry/consequences.h"
+#include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/empty_selectors.h"
 #include "coordinator/registry/rota_ways.h"
 #include "coordinator/registry/status_page.h"
