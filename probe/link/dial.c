@@ -11,6 +11,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "proto/http_request.h"
+#include "proto/joinstring.h"
 #include "proto/link/preface.h"
 #include "proto/link/thin_stream.h"
 #include "proto/proxy/proxy.h"
@@ -139,8 +140,11 @@ int dial_set(CURL *easy, const struct dial_config *config, const char *address, 
 	set_trust(easy, c);
 	curl_easy_setopt(easy, CURLOPT_PROXYAUTH, (long)(CURLAUTH_BASIC | CURLAUTH_DIGEST));
 	curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, system_ca_file());
-	if (c->proxy) /* otherwise libcurl uses that of the environment */
+	/* libcurl would ask the environment's proxy even for a loopback address. */
+	if (c->proxy)
 		proxy_set(easy, c->proxy, config->proxy_password);
+	else if (join_address_is_loopback(address))
+		proxy_set(easy, "none", NULL);
 	return 0;
 }
 

@@ -141,6 +141,16 @@ def test_setup_again(lab: Lab) -> None:
     check(m.sh("quorate monitor add https://example.com/", "a monitor").startswith("up "), "the probe checks")
 
 
+@needs("netns", "root", "peers", "slow", seconds=10)
+def test_setup_behind_proxy(lab: Lab) -> None:
+    """The local probe joins and votes although the environment has a proxy, and no exception for loopback."""
+    m = Machine(lab)
+    m.env = {**{k: v for k, v in m.env.items() if k.lower() != "no_proxy"}, "https_proxy": "http://127.0.0.1:1"}
+    os.makedirs("/run/systemd/system")
+    m.sh("systemctl start quorate-coordinator\nsystemctl start quorate-probe\nquorate setup", "setup", timeout=120)
+    wait_for(lambda: "voting" in m.sh("quorate probe list", "the probes"), "the local probe to vote")
+
+
 @needs("netns", "root", "peers", "slow", seconds=20)
 def test_setup_allow(lab: Lab) -> None:
     """The remedies name `setup --allow`, which edits both files once, and does not open the network to customers unasked."""
