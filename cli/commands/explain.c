@@ -104,7 +104,7 @@ static void print_shared_places(struct cli *cli, const json_t *x)
 	print_words(cli, "shared", value_at(x, "shared_places"));
 	if (left)
 		evidence_printf(cli, "",
-			"so it really tolerates %d lying seat%s, or %d broken path%s and %d silent seat%s",
+			"so it really tolerates %d wrong vote%s, or %d broken path%s and %d silent seat%s",
 			lying, PLURAL_S(lying), broken, PLURAL_S(broken), silent, PLURAL_S(silent));
 }
 

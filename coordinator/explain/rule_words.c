@@ -15,7 +15,7 @@ const char *rule_words(const struct quorum_rule *rule, char words[RULE_WORDS_SIZ
 		snprintf(words, RULE_WORDS_SIZE, "no quorum: one probe decides");
 	else
 		snprintf(words, RULE_WORDS_SIZE,
-			"DOWN when %d of %d seats %s down, UP when %d %s up; tolerates %d lying seat%s, "
+			"DOWN when %d of %d seats %s down, UP when %d %s up; tolerates %d wrong vote%s, "
 			"or %d broken path%s and %d silent seat%s",
 			rule->down, rule->seats, PLURAL(rule->down, "says", "say"), rule->up,
 			PLURAL(rule->up, "says", "say"), most.lying, PLURAL_S(most.lying),

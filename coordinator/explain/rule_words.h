@@ -8,7 +8,7 @@
 #include "coordinator/registry/registry.h"
 
 #define RULE_WORDS_SIZE 256
-/* "DOWN when 2 of 3 seats say down, UP when 2 say up; tolerates 1 lying seat, …" Returns WORDS. */
+/* "DOWN when 2 of 3 seats say down, UP when 2 say up; tolerates 1 wrong vote, …" Returns WORDS. */
 const char *rule_words(const struct quorum_rule *rule, char words[RULE_WORDS_SIZE]);
 /* UP, DOWN … by enum decision. */
 extern const char *const decision_words[];

@@ -30,7 +30,7 @@ def test_shared_host(lab: Lab) -> None:
     status, explain = lab.cli(c, "status"), lab.cli(c, "explain", "shop")
     equal((status.returncode, explain.returncode), (0, 0), "the exit statuses")
     check("one host (frankfurt-1, tokyo-1) alone decides the state of 1 monitor" in status.stdout, status.stdout)
-    for words in ("holds 2 seats, a quorum", "really tolerates 0 lying seats, or 0 broken paths and 0 silent seats"):
+    for words in ("holds 2 seats, a quorum", "really tolerates 0 wrong votes, or 0 broken paths and 0 silent seats"):
         check(words in explain.stdout, explain.stdout)
 
 

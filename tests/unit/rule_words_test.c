@@ -19,17 +19,17 @@ static void test_words(void **state)
 	} table[] = {
 		{{1, 1, 1}, "no quorum: one probe decides"},
 		{{2, 2, 1}, "DOWN when 2 of 2 seats say down, UP when 1 says up; "
-			    "tolerates 0 lying seats, or 1 broken path and 0 silent seats"},
+			    "tolerates 0 wrong votes, or 1 broken path and 0 silent seats"},
 		{{3, 2, 2}, "DOWN when 2 of 3 seats say down, UP when 2 say up; "
-			    "tolerates 1 lying seat, or 1 broken path and 1 silent seat"},
+			    "tolerates 1 wrong vote, or 1 broken path and 1 silent seat"},
 		{{3, 3, 2}, "DOWN when 3 of 3 seats say down, UP when 2 say up; "
-			    "tolerates 0 lying seats, or 2 broken paths and 0 silent seats"},
+			    "tolerates 0 wrong votes, or 2 broken paths and 0 silent seats"},
 		{{3, 1, 1}, "DOWN when 1 of 3 seats says down, UP when 1 says up; "
-			    "tolerates 0 lying seats, or 0 broken paths and 2 silent seats"},
+			    "tolerates 0 wrong votes, or 0 broken paths and 2 silent seats"},
 		{{5, 3, 2}, "DOWN when 3 of 5 seats say down, UP when 2 say up; "
-			    "tolerates 2 lying seats, or 2 broken paths and 2 silent seats"},
+			    "tolerates 2 wrong votes, or 2 broken paths and 2 silent seats"},
 		{{15, 10, 4}, "DOWN when 10 of 15 seats say down, UP when 4 say up; "
-			      "tolerates 5 lying seats, or 9 broken paths and 5 silent seats"},
+			      "tolerates 5 wrong votes, or 9 broken paths and 5 silent seats"},
 	};
 	char words[RULE_WORDS_SIZE];
 
