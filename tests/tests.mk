@@ -185,5 +185,5 @@ lint: | build/deps/lint build/web/openapi.d.ts
 format:
 	$(Q)clang-format -i $(SOURCES)
 	$(Q)[ ! -e build/web/.packages ] || sh tests/web/check.sh --write
-pages: $(addprefix $(BUILD)/tests/unit/,pages_test reference_test) | $(SHARED)
+pages: $(addprefix $(BUILD)/tests/unit/,pages_test reference_test receivers_keys_test) | $(SHARED)
 	$(Q)for generator in $^; do PAGES=write $$generator || exit 1; done

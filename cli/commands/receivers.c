@@ -2,6 +2,7 @@
 #include "cli/commands/receivers.h"
 
 #include "cli/commands/change.h"
+#include "cli/commands/receivers_help.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -285,7 +286,7 @@ static int command_channel_list(struct cli *cli, const struct args *args UNUSED)
 
 /* ---- the command line */
 
-static const struct cli_option receivers_options[] = {
+const struct cli_option receivers_options[] = {
 	{"org", 0, "ORG", "the organization; default: that of the API key, or 'default'"},
 	{0},
 };
@@ -293,27 +294,30 @@ static const struct cli_option receivers_options[] = {
 // clang-format off
 const struct command receivers_commands[] = {
 	{"channel", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_add,
+		.print_options = receivers_help_print_channel,
 		.summary = "Create or replace a notification channel of an organization",
 		.details = "  quorate channel add chat 'slack={secret: chat-hook}' digest=5m\n\n"
-			"The keys are those of channels in coordinator.yml. URLs, addresses and tokens are "
+			"One key is the name of the channel's type. URLs, addresses and tokens are "
 			"secrets: 'quorate secret set chat-hook'."},
 	{"channel", "list", .run = command_channel_list, .summary = "List channels and groups",
 		.details = "Only an operator's key sees the channels of coordinator.yml. In JSON, they are in 'configured'."},
 	{"channel", "remove", "NAME", 1, 1, .options = receivers_options,
 		.run = command_remove, .summary = "Remove a channel of an organization"},
 	{"group", "add", "NAME MEMBER...", 2, ARGS_MAX, .options = receivers_options, .run = command_group_add,
-		.summary = "Create or replace a group of channels or groups"},
+		.summary = "Create or replace a group of people, channels or groups"},
 	{"group", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_remove,
 		.summary = "Remove a group, but not its channels"},
 	{"route", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_add,
+		.print_options = receivers_help_print_route,
 		.summary = "Create or replace a route from alerts to channels",
 		.details = "  quorate route add night every=day at=18:00 for=15h zone=Asia/Tokyo to=phone"},
 	{"route", "list", .run = command_list, .summary = "List the routes of organizations"},
 	{"route", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_remove, .summary = "Remove a route"},
 	{"rota", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_add,
+		.print_options = receivers_help_print_rota,
 		.summary = "Create or replace an on-call schedule",
 		.details = "  quorate rota add oncall 'members=[yuki, ken]' from=2026-01-05 turn=1w at=09:00\n\n"
-			"Members are channels or groups; 'from' is a day on which a shift of the first "
+			"Members are people, channels or groups; 'from' is a day on which a shift of the first "
 			"member starts. Routes refer to a rota as they do to a group."},
 	{"rota", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_remove,
 		.summary = "Remove a rota that no route uses"},

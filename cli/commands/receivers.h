@@ -25,4 +25,6 @@ void channel_print_test(struct cli *cli, const json_t *response);
 void receivers_note_channel_test(
 	struct cli *cli, const char *organization, const char *name, size_t n_channels);
 
+extern const struct cli_option receivers_options[];
+
 #endif

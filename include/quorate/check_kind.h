@@ -117,7 +117,7 @@ struct check_traits {
 #define CHECK_WITNESSED_ROWS(X) \
 	X(HEARTBEAT, "heartbeat", .target = TARGET_SCHEDULE, .word = "SCHEDULE", .witnessed = true, \
 		.accepts = "a cron expression, for example '30 3 * * *', an OnCalendar value of systemd, or the time between two reports, for example 1d", \
-		.purpose = "expect reports of a job on this schedule: '30 3 * * *', or every 1d")
+		.purpose = "expect reports of a job on this schedule: '30 3 * * *', or an interval such as 1d")
 // clang-format on
 #define CHECK_KIND_TABLE(X) CHECK_KIND_ROWS(X, X) CHECK_WITNESSED_ROWS(X)
 

@@ -24,7 +24,7 @@ PRINTF_LIKE(2, 3) static void say(struct buf *page, const char *format, ...)
 /* ---- of one field */
 
 /* What F accepts, as a part of a sentence. */
-static char *accepted(const struct field *f)
+static inline char *accepted(const struct field *f)
 {
 	char text[ACCEPTS_SIZE], value[4096];
 	const char *why = "";
@@ -47,7 +47,7 @@ static char *accepted(const struct field *f)
 	return mem_strdup(why);
 }
 
-static char *kinds_of(uint32_t variants)
+static inline char *kinds_of(uint32_t variants)
 {
 	const char *names[CHECK_KIND_COUNT];
 	size_t n = 0;

@@ -425,7 +425,10 @@ static void mdoc_command(struct buf *page, const char *old, const struct command
 	man_sentence(page, "", c->summary);
 	mdoc_details(page, c->details);
 	mdoc_notes(page, old, c->details ? ".Pp\n" : "", "", name);
-	if (c->options && !c->print_options) { /* the options of monitors have their own section */
+	if (c->options &&
+		!(c->print_options &&
+			text_same(c->noun,
+				"monitor"))) { /* the options of monitors have their own section */
 		say(page, ".Bl -tag -width Ds\n");
 		for (const struct cli_option *o = c->options; o->name; o++)
 			mdoc_option(page, o);
