@@ -101,4 +101,7 @@ class ActionModule(ActionBase):
                 return {**result, "skipped": True}
         deferred = self._task.args.get("deferred")
         args = json.loads(base64.b64decode(deferred)) if deferred else self._arguments(task_vars)
-        return {**result, **self._execute_module(module_name="quorate.quorate.apply", module_args=args, task_vars=task_vars)}
+        result = {**result, **self._execute_module(module_name="quorate.quorate.apply", module_args=args, task_vars=task_vars)}
+        if deferred and self._task.check_mode:  # this dry run precedes the changes of probes and secrets; the real one warns later
+            result.pop("warnings", None)
+        return result

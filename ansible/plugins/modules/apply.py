@@ -10,6 +10,7 @@ description:
   - Applies files and inline data in one transaction, like C(quorate apply). They may have organizations, regions, monitors, channels,
     groups, routes, rotas, maintenances, exclusions, objectives and status pages.
   - Check mode is the coordinator's dry run, and the diff lists its changes. Credentials are redacted.
+  - It shows the coordinator's warnings about the objects that it changes. It does not wait for the first results of new monitors.
 author:
   - the quorate authors
 requirements:
@@ -157,6 +158,11 @@ def reports_all_kinds(module: AnsibleModule, program: str) -> bool:
     return "--all" in module.run_command([program, "export", "--help"])[1].split()
 
 
+def no_wait_option(module: AnsibleModule, program: str) -> list[str]:
+    """The playbook names the failing monitors at its end. A program without the option does not wait for first results."""
+    return ["--no-wait"] if "--no-wait" in module.run_command([program, "apply", "--help"])[1].split() else []
+
+
 def run_apply(module: AnsibleModule, command: list[str]) -> tuple[int, str, list[str]]:
     """The exit status, the output and the messages. The command line parses the documents, because it merges their defaults and
     reports errors by line. They may contain credentials, so they are passed in files that have no name."""
@@ -197,19 +203,39 @@ def result_of_text(out: str) -> dict[str, Any]:
     return {"changed": bool(changes), "objects": [], "diff": {"prepared": "\n".join(changes)} if changes else {}}
 
 
+def title_of(item: dict[str, Any]) -> str:
+    """The name that the command line has for ITEM in a warning."""
+    if item["type"] == "monitor":
+        return str(item["name"])
+    owner = f"{item['organization']}/" if item.get("organization") and item["type"] != "organization" else ""
+    return f"{item['type'].replace('_', ' ')} {owner}{item['name']}"
+
+
+def warnings_of(messages: list[str], objects: list[dict[str, Any]], awaits_probes: bool) -> list[str]:
+    """The MESSAGES that concern this change. A dry run that AWAITS_PROBES cannot judge the regions of monitors."""
+    warnings = [re.sub(r"^(quorate: )?(warning: )?", "", line) for line in messages if not line.startswith("quorate: note: ")]
+    for item in objects:
+        for warning in item.get("warnings", []):
+            text = f"{title_of(item)}: {warning['path']}: {warning['message']}"
+            if text in warnings and (item["kind"] == "unchanged" or (awaits_probes and warning["path"] == "regions")):
+                warnings.remove(text)
+    return warnings
+
+
 def apply(module: AnsibleModule) -> dict[str, Any]:
     program = module.get_bin_path("quorate", required=True)
     as_json = reports_all_kinds(module, program)
-    status, out, messages = run_apply(module, [program, "apply", *(["-o", "json"] if as_json else [])])
+    status, out, messages = run_apply(module, [program, "apply", *no_wait_option(module, program), *(["-o", "json"] if as_json else [])])
     pending = pending_changes(module.params, messages) if status and module.check_mode else []
     if pending:
         module.warn("the dry run is incomplete, because it depends on " + ", ".join(pending))
         return {"changed": True, "objects": []}
     if status:
         raise ApiError("\n".join(messages) or f"quorate apply ended with status {status}")
-    for message in messages:
-        module.warn(re.sub(r"^(quorate: )?(warning: )?", "", message))
-    return result_of_json(out) if as_json else result_of_text(out)
+    result = result_of_json(out) if as_json else result_of_text(out)
+    for warning in warnings_of(messages, result["objects"], module.check_mode and bool(module.params["pending_regions"])):
+        module.warn(warning)
+    return result
 
 
 def main() -> None:

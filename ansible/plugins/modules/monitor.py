@@ -216,9 +216,16 @@ def diff_of(item, monitor):
                 after=dict((c["path"], c["to"]) for c in item["changes"]))
 
 
+def warn(module, response):
+    for warning in response.get("warnings") or []:
+        module.warn("monitor '%s': %s: %s" % (module.params["name"], warning["path"], warning["message"]))
+
+
 def present(client, module):
     monitor, hidden = with_numbers(described(module.params), "monitors"), SECRETS + tuple(module.params["options"] or ())
     item = client.call("POST", "/apply", dict(monitors=[monitor], dry_run=module.check_mode))["items"][0]
+    if item["kind"] != "unchanged":
+        warn(module, item)
     for change in item["changes"]:
         change.update((side, shown(change[side], hidden, change["path"])) for side in ("from", "to"))
     created_in_check = module.check_mode and item["kind"] == "create"
@@ -230,8 +237,10 @@ def absent(client, module):
     found = client.find(path_of("monitors", module.params["external_id"] or module.params["name"]))
     if not found:
         return dict(changed=False, kind="unchanged", id=None)
+    consequences = client.find(path_of("monitors", found["id"]) + "/removal-warnings") or {}  # older coordinators lack the operation
     if not module.check_mode:
         client.call("DELETE", path_of("monitors", found["id"]))
+    warn(module, consequences)
     return dict(changed=True, kind="remove", id=found["id"],
                 diff=dict(before=dict(name=found["name"], type=found["type"], target=found["target"]), after={}))
 

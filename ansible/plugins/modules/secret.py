@@ -72,7 +72,8 @@ def present(client: Client, module: AnsibleModule, path: str) -> str:
             raise
         raise ApiError("this coordinator cannot compare secrets; upgrade it") from None
     if kind != "unchanged" and not module.check_mode:
-        client.call("PUT", path, body)
+        for warning in client.call("PUT", path, body).get("warnings") or []:
+            module.warn(f"secret '{module.params['name']}': {warning['path']}: {warning['message']}")
     return kind
 
 

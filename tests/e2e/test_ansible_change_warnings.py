@@ -1,0 +1,84 @@
+# SPDX-License-Identifier: MIT
+"""The modules show the coordinator's warnings about their change, once."""
+import os
+import shutil
+from typing import Any
+
+from lab import BUILD, ROOT, Lab, check, equal, free_port, write
+from needs import needs
+from peers import Receiver
+from playbook import local
+from test_ansible_modules import MONITOR, coordinator_and_ways, outcome
+
+APPLY, SECRET = "quorate.quorate.apply", "quorate.quorate.secret"
+PATH = f"{BUILD}:{os.environ['PATH']}"
+# Stands in for a version without --no-wait.
+OLDER = f"""#!/bin/sh
+case "$*" in
+*--no-wait*) echo "quorate: unknown option --no-wait" >&2; exit 2;;
+*--help*) {BUILD}/quorate "$@" | grep -v -e --no-wait;;
+*) exec {BUILD}/quorate "$@";;
+esac
+"""
+
+
+def run(lab: Lab, tasks: list[tuple[str, dict[str, Any]]], *options: str, path: str = PATH) -> list[dict[str, Any]]:
+    results: list[dict[str, Any]] = local(lab, [{module: args, "environment": {"PATH": path}} for module, args in tasks], *options)
+    return results
+
+
+def warns(result: dict[str, Any], *expected: str) -> None:
+    """RESULT has one warning for each of the EXPECTED words, and no other."""
+    found = result.get("warnings", [])
+    check(not result.get("failed") and len(found) == len(expected) and all(words in str(found) for words in expected), f"{expected}: {result}")
+
+
+@needs("slow", seconds=20)
+def test_ansible_change_warnings(lab: Lab) -> None:
+    """monitor, apply and secret warn of their change, also in check mode. A second run is silent, and so are the dry runs that plan a run."""
+    c, socket, _, _ = coordinator_and_ways(lab)
+    database = (MONITOR, {"name": "db", "type": "tls", "target": "127.0.0.1:3306", "service": "db", **socket})
+    warns(run(lab, [database], "--check")[0], "max_connect_errors", "not yet checked", "notify nobody")
+    objects = {"monitors": [{"name": "other db", "tls": "127.0.0.1:3306"}], "channels": [{"name": "hook", "webhook": {"secret": "url"}}],
+               "routes": [{"name": "db", "services": ["db"], "to": ["hook"]}]}
+    tasks = [database, (SECRET, {"name": "url", "value": "http://127.0.0.1:9/first", **socket}), (APPLY, {"objects": objects, **socket})]
+    first = run(lab, tasks)
+    equal(outcome(first), ["changed"] * 3, "the first run")
+    warns(first[0], "monitor 'db': target: ", "not yet checked", "notify nobody")
+    warns(first[1])
+    warns(first[2], "max_connect_errors", "not yet checked", "no route matches", "cannot deliver")
+    second = run(lab, tasks)
+    equal((outcome(second), [r.get("warnings") for r in second]), (["ok"] * 3, [None] * 3), "the second run")
+
+    secret, removal = run(lab, [(SECRET, {"name": "url", "value": "http://127.0.0.1:9/second", **socket}),
+                                (MONITOR, {"name": "db", "state": "absent", **socket})])
+    warns(secret, "cannot deliver")
+    warns(removal, "route")
+    check("/second" not in str(secret), f"the value is shown: {secret}")
+
+    new = {"objects": {"monitors": [{"name": "new", "tcp": "127.0.0.1:9", "service": "db"}]}, **socket}
+    _, plan, pending = local(lab, [
+        {APPLY: {**new, "defer": True}, "register": "read"},
+        {APPLY: {"deferred": "{{ read.deferred }}"}, "check_mode": True, "environment": {"PATH": PATH}},
+        {APPLY: {**new, "pending_regions": ["tokyo"]}, "check_mode": True, "environment": {"PATH": PATH}}])
+    warns(plan)
+    warns(pending)
+
+
+@needs("slow", seconds=20)
+def test_ansible_no_false_warnings(lab: Lab) -> None:
+    """The example's monitors get no warning once probes vote. A monitor that is down is left to the end of the playbook. An older program works."""
+    c = lab.coordinator(channels=[Receiver(lab).channel]).start()
+    socket = {"url": "unix:" + c.conf["api"]["socket"], "api_key": c.api.key}
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo").start())
+    example = shutil.copy(os.path.join(ROOT, "ansible/example/monitors.yml"), lab.file("monitors.yml"))
+    warns(run(lab, [(APPLY, {"files": [example], **socket})], "--check")[0])  # a real run would contact its targets
+
+    def closed(name: str) -> tuple[str, dict[str, Any]]:
+        return APPLY, {"objects": {"monitors": [{"name": name, "tcp": f"127.0.0.1:{free_port()}"}]}, **socket}
+
+    warns(run(lab, [closed("down")])[0])
+    os.makedirs(lab.file("older"))
+    write(lab.file("older", "quorate"), OLDER, 0o755)
+    equal(outcome(run(lab, [closed("by an older program")], path=f"{lab.file('older')}:{PATH}")), ["changed"], "without --no-wait")
