@@ -55,7 +55,7 @@ def test_new_monitors_show_their_warnings(lab: Lab) -> None:
     visit(browser, f"/new?from={original['id']}")
     press(browser, "Create monitor")
     browser.wait_run("the new monitor's page", "return location.pathname.startsWith('/monitors/')")
-    browser.wait_text("main", "max_connect_errors")
+    browser.wait_text(".change-warnings", "max_connect_errors")
 
 
 @needs(check=True)

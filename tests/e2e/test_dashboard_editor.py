@@ -88,7 +88,7 @@ def test_editor_keeps(lab: Lab) -> None:
 
     edit_monitor(browser, shop, {})
     equal(definition(c, shop), before, "the monitor after saving it unchanged")
-    browser.wait_text(".callout", "“git”")
+    browser.wait_text("main .callout", "“git”")
     edit_monitor(browser, shop, {"Authentication/Password": "typed", "User": "bob", "Password": ""})
     equal(differences(), ["request.auth.user"], "the changes after a password was typed and erased")
 

@@ -64,3 +64,4 @@ def test_dashboard_unmatched(lab: Lab) -> None:
         press(browser, "Save anyway", "dialog")
         browser.wait_run(f"{page} to be saved", "return document.querySelector('.outcome')?.innerText.includes('Saved.') ?? true")
         equal("gold" in str(must("GET", V1 + path)), True, f"whether {page} saved what was confirmed")
+        equal("tier=gold" in browser.run("return document.querySelector('.change-warnings')?.innerText ?? ''"), False, f"whether {page} repeats it")

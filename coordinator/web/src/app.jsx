@@ -7,6 +7,7 @@ import { session } from './api.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Refused } from './api.js' */
 import { Saved } from './draft/saved.jsx';
+import { ChangeWarnings } from './draft/warnings.jsx';
 import { headline } from './home/headline.js';
 import { clock, duration, lang, t } from './i18n.js';
 import { ReachBar } from './list/reach.jsx';
@@ -99,6 +100,7 @@ function App() {
         <Guard>{inside && <Banner />}</Guard>
       </div>
       <Guard>{inside && <ReachBar />}</Guard>
+      <Guard>{inside && <ChangeWarnings />}</Guard>
       <main id="main" tabIndex={-1}>
         <Guard instead={<PageFailed />}>
           <Page />

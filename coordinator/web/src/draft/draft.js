@@ -17,7 +17,7 @@ import { memberIn, useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { place } from '../place.js';
 import { changes, merge, same } from './merge.js';
-import { savedAt, savedWarnings } from './saved.jsx';
+import { savedAt } from './saved.jsx';
 import { forget, keep, ownKey, recall } from './storage.js';
 /** @import { Json, Schema } from '../forms/types' */
 /** @import { Entry } from './storage.js' */
@@ -120,7 +120,6 @@ export function useDraft({ key: name, first, schema: wanted, words, read, editab
     const response = await send(value, /** @type {S} */ (latest)),
       here = place.value;
     forget(key);
-    savedWarnings.value = '';
     if (open.current) await saved?.(response);
     if (place.value !== here) savedAt.value = place.value;
     const typedMeanwhile = place.value === here && state.entry?.value !== entered && state.entry,

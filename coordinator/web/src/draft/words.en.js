@@ -22,4 +22,6 @@ export default {
   'l_people.item': 'Person',
   'l_senders.item': 'Sender',
   l_defaults: 'Defaults',
+  saved_warnings: 'Saved, with {n|a warning|warnings}',
+  saved_warnings_dismiss: 'Dismiss the warnings',
 };

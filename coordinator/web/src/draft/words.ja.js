@@ -22,4 +22,6 @@ export default {
   'l_people.item': '担当者',
   'l_senders.item': '送信元',
   l_defaults: 'デフォルト',
+  saved_warnings: '保存しました。警告が{n}件あります',
+  saved_warnings_dismiss: '警告を閉じる',
 };

@@ -2,11 +2,11 @@
 // The editor of one monitor, new or stored, as a form or as YAML. What the form does not show stays as it is.
 import { Play } from 'lucide';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { Refused, get, inWords, send, unlessChanged } from '../api.js';
+import { Refused, get, send, unlessChanged } from '../api.js';
 import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
 import { same } from '../draft/merge.js';
-import { savedWarnings } from '../draft/saved.jsx';
+import { showWarnings } from '../draft/warnings.js';
 import { PATIENCE_MS } from '../forms/form.jsx';
 import { isObject, loadSchemas, writable } from '../forms/schemas.js';
 import { duration, has, moment, t } from '../i18n.js';
@@ -77,6 +77,12 @@ function named(monitor) {
 /** @type {<T>(text: string, use: (value: EditedMonitor) => Promise<T>) => Promise<T>} */
 const parse = (text, use) => withParsed({ text }, use);
 
+/** @param {Monitor} saved @param {string[]} [known] */
+const warnOf = (saved, known) => showWarnings(saved, { key: `monitors/${saved.id}`, subject: saved.name, known });
+
+/** The editor stays open. It would repeat the warnings, and has its own notice for the label `notify`. @param {Monitor} saved */
+const warnOfEdit = (saved) => ({ ...warnOf(saved, ['notify']), warnings: undefined });
+
 /** The draft of a monitor that does not exist yet. @param {string} key @param {EditedMonitor} first */
 export const useNewDraft = (key, first) =>
   useDraft({
@@ -84,11 +90,8 @@ export const useNewDraft = (key, first) =>
     first,
     schema: 'monitor',
     parse,
-    store: (monitor) => addSilentRoute(monitor).then(() => send('POST', '/monitors', named(monitor))),
-    saved({ id, warnings }) {
-      savedWarnings.value = inWords(warnings ?? []);
-      go(`/monitors/${id}`);
-    },
+    store: (monitor) => addSilentRoute(monitor).then(() => send('POST', '/monitors', named(monitor)).then(warnOf)),
+    saved: ({ id }) => go(`/monitors/${id}`),
   });
 
 /** An option that turns a default off stays null, which a request may have too. @param {Schema} schema @param {Monitor} stored */
@@ -105,7 +108,9 @@ export const useStoredDraft = (schema, stored, saved) =>
     read: () => get(`/monitors/${stored.id}`),
     editable: (latest) => editable(schema, latest),
     store: (monitor, latest) =>
-      addSilentRoute(monitor, latest).then(() => send('PUT', `/monitors/${stored.id}`, monitor, PATIENCE_MS, unlessChanged(latest))),
+      addSilentRoute(monitor, latest).then(() =>
+        send('PUT', `/monitors/${stored.id}`, monitor, PATIENCE_MS, unlessChanged(latest)).then(warnOfEdit),
+      ),
     saved,
   });
 

@@ -3,6 +3,7 @@
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { send } from '../api.js';
+import { showWarnings } from '../draft/warnings.js';
 import { about } from '../forms/form.jsx';
 import { Control } from '../forms/controls.jsx';
 import { number, t } from '../i18n.js';
@@ -70,10 +71,11 @@ export function List({ list }) {
   async function save() {
     const { monitors, items } = await dryRun(); // the preview may be outdated
     const rows = [...monitors.keys()].filter((i) => isNew(items[i]));
-    await send('POST', '/apply', { monitors: rows.map((i) => monitors[i]) }).catch((/** @type {Refused} */ rejected) => {
+    const created = await send('POST', '/apply', { monitors: rows.map((i) => monitors[i]) }).catch((/** @type {Refused} */ rejected) => {
       for (const x of rejected.mistakes ?? []) x.path = x.path.replace(/^monitors\[(\d+)\]/, (_, i) => `monitors[${rows[i]}]`);
       throw rejected;
     });
+    for (const item of created.items.toReversed()) showWarnings(item, { key: `monitors/${item.id}`, subject: item.name });
     go(organization ? `/?org=${encodeURIComponent(organization)}` : '/');
   }
   const problem = error ?? refused,

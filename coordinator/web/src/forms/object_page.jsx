@@ -6,6 +6,7 @@ import { useAnswer } from '../answer.js';
 import { get, getAll, may, send, unlessChanged } from '../api.js';
 import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
+import { showWarnings } from '../draft/warnings.js';
 import { Problem } from './form.jsx';
 import { t } from '../i18n.js';
 import { ask } from '../notifications/consequences.jsx';
@@ -78,13 +79,20 @@ function Editor({ kind, schema, stored }) {
     editable,
     async store(value, latest) {
       const organization = textAt(stored ?? value, 'organization');
-      await ask(unmatched(selectorsIn(schema, editable(value)), selectorsIn(schema, stored && editable(latest ?? stored)), organization));
-      if (stored) await kind.confirm?.(value, latest ?? stored);
-      // An organization that is known from its monitors only has neither an id nor an entity tag.
-      if (stored && latest) return send('PUT', pathOf(stored), editable(value), undefined, latest.id ? unlessChanged(latest) : {});
-      return (kind.createByPut ? send('PUT', pathOf(value), editable(value)) : send('POST', kind.list, editable(value))).then((made) =>
-        kind.created?.(/** @type {T} */ (made)),
+      const known = await ask(
+        unmatched(selectorsIn(schema, editable(value)), selectorsIn(schema, stored && editable(latest ?? stored)), organization),
       );
+      if (stored) await kind.confirm?.(value, latest ?? stored);
+      const warn = (/** @type {unknown} */ response) => {
+        const item = /** @type {T} */ (response);
+        return showWarnings(item, { key: pathOf(item), subject: textAt(item, 'title') || textAt(item, 'name'), known });
+      };
+      // An organization that is known from its monitors only has neither an id nor an entity tag.
+      if (stored && latest)
+        return send('PUT', pathOf(stored), editable(value), undefined, latest.id ? unlessChanged(latest) : {}).then(warn);
+      return (kind.createByPut ? send('PUT', pathOf(value), editable(value)) : send('POST', kind.list, editable(value)))
+        .then(warn)
+        .then((made) => kind.created?.(made));
     },
     saved: () => go(listAddress()),
   });

@@ -45,6 +45,7 @@ export async function storeWithSecrets(changed, before) {
     ...channels.map((item) => ({ item, form: withForm(schema, item) })),
     ...senders.map((item) => ({ item, form: senderSchema(schema, item.name) })),
   ];
+  let response;
   try {
     for (const { item, form } of forms)
       for (const [key, member] of Object.entries(form.properties ?? {})) {
@@ -54,11 +55,12 @@ export async function storeWithSecrets(changed, before) {
           values.push(await conceal(`${item.name ?? ''}.${key}`, value));
         item[key] = member.type === 'array' ? values : values[0];
       }
-    await store({ ...changed, channels, senders });
+    response = await store({ ...changed, channels, senders });
   } catch (error) {
     await discard(created);
     throw error;
   }
   const used = secretsOf([...channels, ...senders]);
   await discard(secretsOf([...before.channels, ...before.senders]).filter((name) => isGeneratedSecret(name) && !used.includes(name)));
+  return response;
 }

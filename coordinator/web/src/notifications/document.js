@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // People, senders, channels, groups, routes and rotas are items of one document per organization. This file reads and writes it.
 import { againIfChanged, get, send } from '../api.js';
+import { showWarnings } from '../draft/warnings.js';
 import { WAYS } from './contacts.js';
 /** @import { List, Receivers, Route } from './types' */
 
@@ -37,13 +38,27 @@ export const read = (organization) =>
     return empty(organization);
   });
 
-/** Stores CHANGED, which was made from BEFORE. @typedef {(changed: Receivers, before: Receivers) => Promise<unknown>} Save */
+/** Stores CHANGED, which was made from BEFORE. @typedef {(changed: Receivers, before: Receivers) => Promise<object>} Save */
+
+/**
+ * The fields that the user has confirmed for a changed document, which confirmChange() notes. Its warnings at these would be repetitions.
+ * @type {WeakMap<Receivers, string[]>}
+ */
+export const confirmed = new WeakMap();
+
+/**
+ * Shows the warnings of RESPONSE, which has stored CHANGED. They name their items, and their paths are not those of one form.
+ * @param {object} response @param {Receivers} changed @param {{ key?: string, subject?: string, known?: string[] }} [options]
+ */
+export const warnOf = (response, changed, { key, subject, known = [] } = {}) =>
+  showWarnings(response, { key, subject, known: [...known, ...(confirmed.get(changed) ?? [])], hasLabels: false });
 
 /** Applies EDIT to the latest version, so that changes to other items do not conflict with it. @param {string} organization @param {(latest: Receivers) => Receivers | Promise<Receivers>} edit @param {Save} [save] */
 export const change = (organization, edit, save = store) =>
   againIfChanged(async () => {
-    const latest = await read(organization);
-    return save(await edit(latest), latest);
+    const latest = await read(organization),
+      changed = await edit(latest);
+    return warnOf(await save(changed, latest), changed);
   });
 
 /** The identifiers that a new item of LIST cannot have. @param {Receivers} r @param {List} list */

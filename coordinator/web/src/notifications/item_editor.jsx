@@ -14,7 +14,7 @@ import { Dialog } from '../ui/dialog.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { confirmChange } from './consequences.jsx';
 import { itemWords } from './contacts.js';
-import { read, store, takenNames } from './document.js';
+import { read, store, takenNames, warnOf } from './document.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { FormOptions, JsonObject, Schema } from '../forms/types' */
 /** @import { Save } from './document.js' */
@@ -33,8 +33,8 @@ import { read, store, takenNames } from './document.js';
  *   expand?: (latest: Receivers, item: JsonObject) => [Receivers, JsonObject | null], after?: (item: JsonObject) => Promise<unknown> }} ItemOptions
  */
 
-/** The draft of an item. AT precedes the paths of its errors. @param {ItemOptions & { saved?: (name: string) => void }} options */
-export function useItem({ receivers, reload, list, name, fresh, schema: own, words = list, save = store, expand, after, saved }) {
+/** The draft of an item. AT precedes the paths of its errors. @param {ItemOptions & { saved?: (name: string) => void, dialog?: InDialog }} options */
+export function useItem({ receivers, reload, list, name, fresh, schema: own, words = list, save = store, expand, after, saved, dialog }) {
   const { value: schemas, error } = useSchemas(),
     sent = useRef(receivers); // errors name an item by its position in this version
   const schema = own ?? (list === 'channels' ? schemas?.channel_settings : schemas?.receivers.properties?.[list].items);
@@ -62,7 +62,14 @@ export function useItem({ receivers, reload, list, name, fresh, schema: own, wor
         await confirmChange(changed, {
           unmatched: list === 'routes' ? unmatched([selectorOfRoute(value)], before, latest.organization) : [],
         });
-        await save(changed, latest);
+        const response = await save(changed, latest),
+          stored = changed[list][indexIn(latest)]?.name;
+        // An unused rota has a notice of its own, and a form that has opened a dialog is about to use the new item.
+        warnOf(response, changed, {
+          key: `${list}/${latest.organization}/${stored}`,
+          subject: stored && itemWords(changed, list, stored),
+          known: list === 'rotas' || dialog ? ['name'] : [],
+        });
       }
       await after?.(value);
       return changed;
@@ -94,7 +101,7 @@ export function ItemEditor({ title, create, dialog, options, beside, tools, more
   };
   const mayBeCustomer = receivers.organization !== 'default' && (list === 'people' || list === 'channels');
   const fresh = name ? props.fresh : { ...props.fresh, ...(mayBeCustomer && { customer: true }), ...dialog?.first };
-  const item = useItem({ ...props, name, saved, fresh });
+  const item = useItem({ ...props, name, saved, fresh, dialog });
   if (!item.exists) return <h1>{t('not_found')}</h1>;
   const { draft, schema, naming, at } = item,
     { value, write, refusal } = draft;

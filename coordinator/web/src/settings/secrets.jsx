@@ -5,6 +5,7 @@ import { useAnswer } from '../answer.js';
 import { Refused, get, may, send, session } from '../api.js';
 import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
+import { showWarnings } from '../draft/warnings.js';
 import { Problem } from '../forms/form.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { moment, number, t } from '../i18n.js';
@@ -45,7 +46,8 @@ function Editor({ name }) {
     schema: SCHEMA,
     async store(x) {
       if (!name && (await exists(x.name))) throw new Refused({ errors: [{ path: 'name', message: t('secret_exists') }] });
-      return send('PUT', `/secrets/${encodeURIComponent(x.name)}`, { value: x.value });
+      const stored = await send('PUT', `/secrets/${encodeURIComponent(x.name)}`, { value: x.value });
+      return showWarnings(stored, { key: `secrets/${x.name}`, subject: x.name });
     },
     saved: () => go('/settings/secrets'),
   });

@@ -9,7 +9,7 @@ import { NewKey } from '../login/new_key.jsx';
 import { Stay } from '../login/stay.jsx';
 import { confirmChange } from '../notifications/consequences.jsx';
 import { canSend } from '../notifications/contacts.js';
-import { read, store, takenNames } from '../notifications/document.js';
+import { read, store, takenNames, warnOf } from '../notifications/document.js';
 import { useMissingSenders } from '../notifications/senders.jsx';
 import { go, place } from '../place.js';
 import { Button } from '../ui/button.jsx';
@@ -28,7 +28,7 @@ async function storePerson(organization, name, email) {
     },
     changed = { ...latest, people: [...latest.people, person] };
   await confirmChange(changed);
-  await store(changed);
+  warnOf(await store(changed), changed);
   return person.name;
 }
 
