@@ -14,7 +14,8 @@
 #include <unistd.h>
 
 /* On a terminal, a list of monitor names is truncated after this many. */
-#define NAMES_MAX 10
+#define PREFIX_MAX_BYTES 12
+#define NAMES_MAX        10
 
 /* Closes FILE. Returns CLI_OK, or the exit status after printing an error. */
 static int close_file(struct cli *cli, FILE *file, const char *path)
@@ -128,19 +129,12 @@ static int reject_import_format(struct cli *cli, const char *format)
 	return CLI_USAGE;
 }
 
-/* Whether NAME is a time zone of this system. The C library would silently treat any other name as
- * UTC. */
-static bool is_zone(const char *name)
+/* It becomes a part of the names of secrets, channels and pages. */
+static bool is_prefix(const char *text)
 {
-	char *path = mem_printf("/usr/share/zoneinfo/%s", name), head[4];
-	int fd = strchr(name, '.') ? -1 : open(path, O_RDONLY | O_CLOEXEC);
-	bool known = fd != -1 && read(fd, head, sizeof(head)) == sizeof(head) &&
-		     memcmp(head, "TZif", sizeof(head)) == 0;
+	size_t n = strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789");
 
-	if (fd != -1)
-		close(fd);
-	free(path);
-	return (known && name[0] != '/') || strcmp(name, "UTC") == 0;
+	return n > 0 && n <= PREFIX_MAX_BYTES && !text[n];
 }
 
 static int command_import(struct cli *cli, const struct args *args)
@@ -148,23 +142,28 @@ static int command_import(struct cli *cli, const struct args *args)
 	const char *format = args->operand[0], *organization = args_value(args, "org"), *why;
 	const struct import_options options = {.organization = organization,
 		.zone = args_value(args, "zone"),
+		.prefix = args_value(args, "prefix"),
 		.all = args_has(args, "all")};
 	struct import *im;
 	int status = CLI_OK;
 
 	if (organization && organization_check(&organization, &why) == -1)
 		return cli_usage(cli, "import: --org: accepted: %s", why);
-	if (options.zone && !is_zone(options.zone))
+	if (options.zone && !import_is_zone(options.zone))
 		return cli_usage(cli,
 			"import: --zone: '%s' is not a time zone of this system; accepted: an IANA name such as Asia/Tokyo",
 			options.zone);
+	if (options.prefix && !is_prefix(options.prefix))
+		return cli_usage(cli,
+			"import: --prefix: '%s' is not accepted; accepted: up to %d lower-case letters and digits",
+			options.prefix, PREFIX_MAX_BYTES);
 	im = import_new(format, &options);
 	if (!im)
 		return reject_import_format(cli, format);
-	if (options.all && !import_has_all(im)) {
+	if ((options.all || options.prefix) && !import_has_all(im)) {
 		import_free(im);
-		return cli_usage(
-			cli, "import: --all is not for '%s'; accepted: uptime-kuma", format);
+		return cli_usage(cli, "import: %s is not for '%s'; accepted: uptime-kuma",
+			options.all ? "--all" : "--prefix", format);
 	}
 	for (int i = 1; i < args->n_operands && status == CLI_OK; i++)
 		if (import_read(im, args->operand[i], cli->err) == -1)
@@ -189,6 +188,7 @@ static const struct cli_option import_options[] = {
 	{"org", 0, "ORG", "the organization that the monitors belong to"},
 	{"zone", 0, "ZONE", "the time zone of the other system, for its maintenance windows: Asia/Tokyo; default UTC"},
 	{"all", 0, NULL, "uptime-kuma: also convert the notifications, their routes and the status pages"},
+	{"prefix", 0, "WORD", "uptime-kuma: begin all names and ids with WORD, so that a second Uptime Kuma does not replace the first"},
 	{0},
 };
 

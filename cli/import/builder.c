@@ -341,10 +341,16 @@ char *import_unique(json_t *used, const char *text, size_t max_bytes)
 }
 
 /* Gives the monitor a name that no other one has. */
+char *import_prefixed(const struct import *im, const char *name)
+{
+	return im->options.prefix ? mem_printf("%s-%s", im->options.prefix, name)
+				  : mem_strdup(name);
+}
+
 static void finalize_name(struct import *im)
 {
-	const char *own = value_text(im->monitor, "name", ""),
-		   *given = *own ? own : json_string_value(im->item);
+	const char *own = value_text(im->monitor, "name", "");
+	char *given = import_prefixed(im, *own ? own : json_string_value(im->item));
 	char *proper = import_line(given, NAME_MAX_BYTES),
 	     *name = import_unique(im->names, proper, NAME_MAX_BYTES);
 	struct import_line *line = line_of(im, "name");
@@ -357,6 +363,7 @@ static void finalize_name(struct import *im)
 				: "another monitor has the same name: a number is appended to this one");
 	}
 	import_set(im, "name", json_string(name));
+	free(given);
 	free(proper);
 	free(name);
 }

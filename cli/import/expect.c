@@ -106,12 +106,28 @@ char *import_host(const char *target)
 	return mem_strndup(host.at, host.n);
 }
 
+/* The registrable domain of TARGET, which points into NAME, or NULL. */
+static const char *domain_of_target(const char *target, char name[DOMAIN_SIZE])
+{
+	char *host = import_host(target);
+	bool is_name = strlen(host) < DOMAIN_SIZE && domain_normalize(host, name);
+
+	free(host);
+	return is_name ? domain_registrable(name) : NULL;
+}
+
+bool import_has_expiry_date(const char *target)
+{
+	char name[DOMAIN_SIZE];
+	const char *domain = domain_of_target(target, name);
+
+	return domain && domain_has_expiry_date(domain);
+}
+
 bool import_registration(struct import *im, const char *target, json_t *days)
 {
-	char *host = import_host(target), name[DOMAIN_SIZE];
-	const char *domain = strlen(host) < DOMAIN_SIZE && domain_normalize(host, name)
-				     ? domain_registrable(name)
-				     : NULL;
+	char name[DOMAIN_SIZE];
+	const char *domain = domain_of_target(target, name);
 
 	if (domain)
 		import_companion(
@@ -119,7 +135,6 @@ bool import_registration(struct import *im, const char *target, json_t *days)
 				    "registration", domain, "expect",
 				    days ? json_pack("{s:O}", "registration_days", days) : NULL));
 	json_decref(days);
-	free(host);
 	return domain != NULL;
 }
 

@@ -23,6 +23,7 @@ struct import;
 struct import_options {
 	const char *organization; /* of all monitors; NULL: "default" */
 	const char *zone;         /* the time zone of the other system's schedules; NULL: UTC */
+	const char *prefix;       /* of names and ids; NULL: none; see import_has_all() */
 	bool all;                 /* notifications and status pages too; see import_has_all() */
 };
 
@@ -30,8 +31,11 @@ struct import_options {
  * unknown. The strings of OPTIONS are borrowed. */
 struct import *import_new(const char *format, const struct import_options *options);
 void import_free(struct import *im);
-/* Whether the format of IM has the option `all`. */
+/* Whether the format of IM has the options `all` and `prefix`. */
 bool import_has_all(const struct import *im);
+/* Whether NAME is a time zone of this system. The C library would silently treat any other name as
+ * UTC. */
+bool import_is_zone(const char *name);
 /* For the help and for error messages: the format name most similar to FORMAT (or NULL), and a
  * list of all formats with their inputs. */
 const char *import_nearest_format(const char *format);

@@ -101,8 +101,8 @@ struct import_window {
 	int64_t start_s;             /* Unix time of the first window */
 	int64_t minutes;
 	const char *every; /* as --every takes it; NULL: once */
-	/* Of systems that know no first window: "23:00", and how long it is, "1h". NULL: start_s
-	 * and minutes apply. */
+	/* Of systems that know no first window: "23:00", and how long it is, "1h". Then
+	 * start_s is the earliest start, or 0. NULL: start_s and minutes apply. */
 	const char *at, *length;
 	const char *zone; /* NULL: that of the other system */
 	int64_t until_s;  /* no window begins then or later; 0: never */
@@ -110,6 +110,8 @@ struct import_window {
 /* The time START_S in the zone of the other system, or in UTC. */
 struct tm;
 void import_local_time(const struct import *im, int64_t start_s, struct tm *out);
+/* The Unix time of "2026-12-24 02:00" in ZONE. Seconds are ignored. -1: TEXT is invalid. */
+int64_t import_time_in_zone(const char *text, const char *zone);
 /* Adds the command for W. */
 void import_window(struct import *im, const struct import_window *w);
 /* Days of the week, [Monday, Thursday], as --every takes them. The caller frees them. */
@@ -209,6 +211,8 @@ void import_end(struct import *im);
 /* Returns TEXT, with a number appended ("shop-2") if USED already has it, and adds the result to
  * USED. The caller frees it. */
 char *import_unique(json_t *used, const char *text, size_t max_bytes);
+/* NAME with the option `prefix`, if that is set. The caller frees it. */
+char *import_prefixed(const struct import *im, const char *name);
 /* TEXT as one line of at most MAX_BYTES. The caller frees it. */
 char *import_line(const char *text, size_t max_bytes);
 /* Adds OBJECT to LIST ("channels") of the file. Takes ownership of OBJECT. */
@@ -358,6 +362,8 @@ void import_json_text(struct import *im, const char *pointer, const char *text, 
 void import_json_bound(struct import *im, const char *pointer, const char *operator, double bound);
 /* The host of a URL or of "host:port". The caller frees it. */
 char *import_host(const char *target);
+/* Whether TARGET (a URL or host) is in a domain whose registry publishes its expiry date. */
+bool import_has_expiry_date(const char *target);
 /* Adds a monitor of the registration of the domain that TARGET (a URL or host) is in. Takes
  * ownership of DAYS; NULL: the default thresholds. Returns false if TARGET has no domain. */
 bool import_registration(struct import *im, const char *target, json_t *days);

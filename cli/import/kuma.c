@@ -33,15 +33,27 @@ bool kuma_is_type(const struct import *im, const char *type)
 	return strcmp(value_text(im->source, "type", ""), type) == 0;
 }
 
-const json_t *kuma_find(const struct import *im, const char *list, const json_t *id)
+const json_t *kuma_rows(const struct import *im, const char *name, const json_t *rows,
+	const char *column, const json_t *id)
 {
-	const json_t *one;
+	json_t *indexes = json_object_get(im->notes, "indexes"),
+	       *index = json_object_get(indexes, name), *row;
 	size_t i;
 
-	json_array_foreach (json_is_integer(id) ? json_object_get(im->notes, list) : NULL, i, one)
-		if (json_equal(json_object_get(one, "id"), id))
-			return one;
-	return NULL;
+	if (!index) {
+		index = member_or_add(indexes, name, json_object);
+		json_array_foreach (rows, i, row)
+			if (json_is_integer(json_object_get(row, column)))
+				json_array_append(member_or_add(index, value_text(row, column, ""),
+							  json_array),
+					row);
+	}
+	return json_is_integer(id) ? json_object_get(index, value_text(id, "", "")) : NULL;
+}
+
+const json_t *kuma_find(const struct import *im, const char *list, const json_t *id)
+{
+	return json_array_get(kuma_rows(im, list, json_object_get(im->notes, list), "id", id), 0);
 }
 
 static void append_slug(char **name, const char *text)
@@ -60,10 +72,11 @@ static void append_slug(char **name, const char *text)
 
 char *kuma_name(struct import *im, const char *list, const char *text, const char *fallback)
 {
-	char *slug = mem_strdup(KUMA_PREFIX), *name;
+	char *slug = import_prefixed(im, KUMA_PREFIX), *name;
+	size_t prefix_bytes = strlen(slug);
 
 	append_slug(&slug, text);
-	if (strcmp(slug, KUMA_PREFIX) == 0)
+	if (strlen(slug) == prefix_bytes)
 		append_slug(&slug, fallback);
 	name = import_unique(
 		member_or_add(im->object_names, list, json_object), slug, SLUG_MAX_BYTES);
@@ -71,7 +84,7 @@ char *kuma_name(struct import *im, const char *list, const char *text, const cha
 	return name;
 }
 
-static void set_seconds(struct import *im, const char *path, double seconds)
+void kuma_set_seconds(struct import *im, const char *path, double seconds)
 {
 	char text[DURATION_TEXT_SIZE];
 
@@ -82,8 +95,11 @@ static void set_seconds(struct import *im, const char *path, double seconds)
 
 static void convert_id(struct import *im, const char *field, const json_t *value)
 {
+	char *source = import_prefixed(im, "uptime-kuma");
+
 	import_map(im, field, "external_id",
-		json_sprintf("uptime-kuma-%lld", (long long)json_integer_value(value)));
+		json_sprintf("%s-%lld", source, (long long)json_integer_value(value)));
+	free(source);
 }
 
 static void convert_active(struct import *im, const char *field, const json_t *value)
@@ -92,24 +108,6 @@ static void convert_active(struct import *im, const char *field, const json_t *v
 		import_map(im, field, "enabled", json_false());
 	else
 		import_report_field(im, IMPORT_MAPPED, field, NULL, "it is checked");
-}
-
-/* The name of the group that a monitor is in. A paused group pauses all monitors below it. */
-static void convert_parent(struct import *im, const char *field, const json_t *value)
-{
-	const json_t *group = kuma_find(im, "groups", value);
-
-	if (group)
-		import_map(im, field, "service", json_string(value_text(group, "name", "?")));
-	else
-		import_report_field(im, IMPORT_MAPPED, field, NULL, "in no group");
-	for (int depth = 0; group && depth < KUMA_GROUP_DEPTH_MAX; depth++) {
-		if (json_is_false(json_object_get(group, "active"))) {
-			import_map(im, field, "enabled", json_false());
-			return;
-		}
-		group = kuma_find(im, "groups", json_object_get(group, "parent"));
-	}
 }
 
 /* Without a timeout, Uptime Kuma waits for most of the interval. */
@@ -125,23 +123,21 @@ static void convert_timeout(struct import *im, const char *field, const json_t *
 		import_report_field(im, IMPORT_MAPPED, field, NULL, "0: not set");
 }
 
-/* A monitor is pending until it has failed once more than this. */
 static void convert_retries(struct import *im, const char *field, const json_t *value)
 {
-	double retries = json_number_value(value), apart = kuma_number(im, "retryInterval");
+	double retries = json_number_value(value), seconds = kuma_retry_seconds(im->source);
 
-	apart = apart > 0 ? apart : kuma_number(im, "interval");
-	if (!(retries > 0) || !(apart > 0) || retries * apart > 7 * 86400) {
+	if (!(seconds > 0)) {
 		import_report_field(im, IMPORT_MAPPED, field, NULL,
 			"0: an alert opens when the quorum has confirmed the outage, within "
 			"seconds");
 		return;
 	}
-	set_seconds(im, "alert.after", retries * apart);
+	kuma_set_seconds(im, "alert.after", seconds);
 	import_report_field(im, IMPORT_APPROXIMATED, field, "alert.after",
 		"%.0f retries, %.0f s apart: the quorum confirms an outage within seconds, and the "
 		"alert opens when it has lasted as long as the retries",
-		retries, apart);
+		retries, seconds / retries);
 }
 
 static void convert_resend(struct import *im, const char *field, const json_t *value)
@@ -152,7 +148,7 @@ static void convert_resend(struct import *im, const char *field, const json_t *v
 		import_report_field(im, IMPORT_MAPPED, field, NULL, "0: no reminders");
 		return;
 	}
-	set_seconds(im, "alert.remind", beats * kuma_number(im, "interval"));
+	kuma_set_seconds(im, "alert.remind", beats * kuma_number(im, "interval"));
 	import_report_field(im, IMPORT_MAPPED, field, "alert.remind", "%s", "");
 }
 
@@ -229,12 +225,14 @@ static void convert_domain(struct import *im, const char *field, const json_t *v
 
 	if (!days)
 		days = json_pack("{s:i, s:i}", "warning", 21, "critical", 7);
-	if (json_is_true(value) && import_registration(im, target, json_incref(days)))
+	/* The form of Uptime Kuma sets this for every monitor, and it skips other domains too. */
+	if (json_is_true(value) && import_has_expiry_date(target) &&
+		import_registration(im, target, json_incref(days)))
 		import_report_field(
 			im, IMPORT_MAPPED, field, NULL, "a registration monitor of its own");
 	else
-		import_report_field(
-			im, IMPORT_MAPPED, field, NULL, "not set, or there is no domain");
+		import_report_field(im, IMPORT_MAPPED, field, NULL,
+			"not set, or there is no domain with a public expiry date");
 	json_decref(days);
 }
 
@@ -268,7 +266,7 @@ static void convert_grace(struct import *im, const char *field, const json_t *va
 			im, IMPORT_MAPPED, field, NULL, "0: the default of expect.grace applies");
 		return;
 	}
-	set_seconds(im, "expect.grace", seconds);
+	kuma_set_seconds(im, "expect.grace", seconds);
 	import_report_field(im, IMPORT_APPROXIMATED, field, "expect.grace",
 		"a report may be late by the time of the retries; a reported failure counts immediately");
 }
@@ -285,7 +283,7 @@ static void convert_page_interval(struct import *im, const char *field, const js
 {
 	double seconds = json_number_value(value);
 
-	set_seconds(im, "interval", fmin(fmax(seconds, 60), 86400));
+	kuma_set_seconds(im, "interval", fmin(fmax(seconds, 60), 86400));
 	import_report_field(im,
 		seconds < 60 || seconds > 86400 ? IMPORT_APPROXIMATED : IMPORT_MAPPED, field,
 		"interval",
@@ -315,7 +313,7 @@ static const struct import_field common_fields[] = {
 	{.name = "description", .to = "memo", .max_bytes = MEMO_MAX_BYTES},
 	IMPORT_ELSEWHERE("type"),
 	{.name = "active", .convert = convert_active},
-	{.name = "parent", .convert = convert_parent},
+	{.name = "parent", .convert = kuma_convert_parent},
 	{.name = "interval", .to = "interval", .as = AS_SECONDS},
 	{.name = "timeout", .convert = convert_timeout},
 	{.name = "maxretries", .convert = convert_retries},
@@ -393,7 +391,7 @@ static void convert_fields(
 	free(names);
 }
 
-/* Ends the current monitor, and notes it for the routes and the pages. Monitors in one domain share
+/* Ends the current monitor, and notes it for routes, pages and windows. Monitors in one domain share
  * the monitor of its registration, which notifies the recipients of all of them. */
 static void end_and_note(struct import *im)
 {
@@ -425,21 +423,15 @@ static void convert_monitor(struct import *im, const json_t *source)
 
 	import_begin(im, source, value_text(source, "name", "?"));
 	if (strcmp(type, "group") == 0) {
-		import_report_field(im, IMPORT_MAPPED, "type: group", "service",
-			"the monitors in it have its name");
-		if (!import_is_empty(json_object_get(source, "notificationIDList")))
-			import_report_field(im, IMPORT_APPROXIMATED, "type: group", NULL,
-				"a group has no alert of its own; each monitor in it has");
+		kuma_report_group(im);
 		import_end_other(im);
 		return;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(types); i++)
 		if (strcmp(type, types[i].type) == 0) {
 			convert_fields(im, source, types[i].fields);
-			if (im->options.all)
-				end_and_note(im);
-			else
-				import_end(im);
+			kuma_add_group_retries(im);
+			end_and_note(im);
 			return;
 		}
 	char *field = mem_printf("type: %s", type);
@@ -460,7 +452,8 @@ static const struct import_field root_fields[] = {
 	IMPORT_ELSEWHERE("proxyList"),
 	IMPORT_ELSEWHERE("tlsExpiryNotifyDays"),
 	IMPORT_ELSEWHERE("domainExpiryNotifyDays"),
-	{.name = "maintenance", .why = "windows are not imported; see 'quorate maintenance add'"},
+	IMPORT_ELSEWHERE("serverTimezone"),
+	IMPORT_ELSEWHERE("maintenance"),
 	{.name = "status_page",
 		.why = "status pages are not imported; a file can have status_pages"},
 	{0},
@@ -504,10 +497,12 @@ static void convert_backup(struct import *im, json_t *backup, json_t *tables)
 	json_object_update(im->notes, backup);
 	json_object_set_new(im->notes, "groups", groups);
 	/* These replace any members of the file that have the same names. */
-	json_object_update_new(im->notes, json_pack("{s:{}, s:{}, s:{}, s:O?}", "uses", "shown",
-						  "domains", "tables", tables));
+	json_object_update_new(
+		im->notes, json_pack("{s:{}, s:{}, s:{}, s:{}, s:{}, s:O?}", "indexes", "services",
+				   "uses", "shown", "domains", "tables", tables));
 	json_array_foreach (list, i, monitor)
 		convert_monitor(im, monitor);
+	kuma_convert_maintenance(im);
 	if (im->options.all) {
 		kuma_convert_notifications(im);
 		kuma_convert_pages(im);

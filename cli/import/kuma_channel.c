@@ -18,7 +18,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RECIPIENTS_MAX 50 /* of an email channel */
+#define RECIPIENTS_MAX    50    /* of an email channel */
+#define SETTING_MAX_BYTES 16384 /* more than any key accepts */
 
 /* POSIX extended regular expressions for whole values. */
 #define HOST    "([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+\\])"
@@ -55,13 +56,19 @@ struct settings {
 
 static const char *read_setting(struct settings *s, const char *name)
 {
+	const char *text = value_text(s->all, name, "");
+
 	json_object_del(s->rest, name);
-	return value_text(s->all, name, "");
+	if (strlen(text) <= SETTING_MAX_BYTES)
+		return text;
+	s->why = "one of its settings is longer than 16 KiB";
+	return "";
 }
 
 static bool read_flag_setting(struct settings *s, const char *name)
 {
-	return strcmp(read_setting(s, name), "true") == 0;
+	json_object_del(s->rest, name);
+	return import_flag(json_object_get(s->all, name)) == 1;
 }
 
 /* Replaces the setting NAME by TEXT, and frees TEXT. */
@@ -138,8 +145,29 @@ static void prepare_pushover(struct settings *s)
 	json_decref(body);
 }
 
+static void prepare_teams(struct settings *s)
+{
+	if (strstr(value_text(s->all, "webhookUrl", ""), ".webhook.office.com/"))
+		import_report_field(s->im, IMPORT_APPROXIMATED, "notification: teams", "teams",
+			"Microsoft has retired the URLs at webhook.office.com; create a workflow in Teams, "
+			"and put its URL into the channel's secret");
+}
+
+static void remove_separators(struct settings *s, const char *name)
+{
+	char *number = mem_strdup(value_text(s->all, name, "")), *to = number;
+
+	for (const char *c = number; *c; c++)
+		if (!strchr(" -()", *c))
+			*to++ = *c;
+	*to = '\0';
+	rewrite(s, name, number);
+}
+
 static void prepare_twilio(struct settings *s)
 {
+	remove_separators(s, "twilioToNumber");
+	remove_separators(s, "twilioFromNumber");
 	if (*read_setting(s, "twilioApiKey"))
 		s->why = "it uses an API key; an sms channel needs the account's auth token";
 }
@@ -228,7 +256,7 @@ static const struct provider {
 	{"slack", NULL, {URL_KEY("slackwebhookURL", "slack")}},
 	{"mattermost", NULL, {URL_KEY("mattermostWebhookUrl", "mattermost")}},
 	{"discord", prepare_discord, {URL_KEY("discordWebhookUrl", "discord")}},
-	{"teams", NULL, {URL_KEY("webhookUrl", "teams")}},
+	{"teams", prepare_teams, {URL_KEY("webhookUrl", "teams")}},
 	{"GoogleChat", NULL, {URL_KEY("googleChatWebhookURL", "google_chat")}},
 	{"webhook", prepare_webhook, {URL_KEY("webhookURL", "webhook")}},
 	{"pushover", prepare_pushover, {
@@ -350,6 +378,26 @@ static void report_rest(const struct settings *s, const char *field)
 	free(names);
 }
 
+/* Uptime Kuma stores what was pasted, and its libraries ignore blanks around it. In a password,
+ * they may be intended. */
+static void trim_settings(json_t *all)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach (all, name, value) {
+		const char *text = json_string_value(value);
+
+		if (!text || strcasestr(name, "password"))
+			continue;
+		text += strspn(text, " \t");
+		size_t n = strlen(text);
+		while (n > 0 && strchr(" \t\r\n", text[n - 1]))
+			n--;
+		json_object_set_new(all, name, json_stringn(text, n));
+	}
+}
+
 /* All keys are validated before the first secret is made, so that a rejection leaves none
  * behind. */
 static json_t *convert(struct settings *s, const struct provider *provider, const char *field)
@@ -357,6 +405,7 @@ static json_t *convert(struct settings *s, const struct provider *provider, cons
 	json_t *values = json_array(), *channel = NULL;
 	const struct key *keys = provider->keys, *wrong = NULL;
 
+	trim_settings(s->all);
 	if (provider->prepare)
 		provider->prepare(s);
 	for (size_t i = 0; keys[i].from && !wrong; i++)

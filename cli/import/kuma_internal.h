@@ -20,11 +20,17 @@ bool kuma_is_field(const char *name);
 double kuma_number(const struct import *im, const char *name);
 bool kuma_is_set(const struct import *im, const char *name);
 bool kuma_is_type(const struct import *im, const char *type);
+/* Those of ROWS whose COLUMN is ID, borrowed, or NULL. NAME identifies ROWS and COLUMN, for which
+ * the first call builds an index. */
+const json_t *kuma_rows(const struct import *im, const char *name, const json_t *rows,
+	const char *column, const json_t *id);
 /* The item of the backup's LIST that has this id, borrowed, or NULL. */
 const json_t *kuma_find(const struct import *im, const char *list, const json_t *id);
 /* An unused name for an object of LIST, such as "kuma-ops-chat": the prefix, and the ASCII letters
  * and digits of TEXT, or else of FALLBACK. The caller frees it. */
 char *kuma_name(struct import *im, const char *list, const char *text, const char *fallback);
+/* Sets the option PATH to a duration. */
+void kuma_set_seconds(struct import *im, const char *path, double seconds);
 /* The field expiryNotification. */
 void kuma_expiry(struct import *im, const char *field, const json_t *value);
 
@@ -32,6 +38,19 @@ void kuma_expiry(struct import *im, const char *field, const json_t *value);
 extern const struct import_field kuma_http_fields[], kuma_websocket_fields[], kuma_ping_fields[],
 	kuma_port_fields[], kuma_smtp_fields[], kuma_ntp_fields[], kuma_dns_fields[],
 	kuma_grpc_fields[];
+
+/* ---- kuma_groups.c */
+/* How long the monitor or group SOURCE is pending before it is down; 0: it has no usable retries. */
+double kuma_retry_seconds(const json_t *source);
+/* The field parent. */
+void kuma_convert_parent(struct import *im, const char *field, const json_t *value);
+/* For the current monitor, after its fields. */
+void kuma_add_group_retries(struct import *im);
+/* For the current item, which is a group. */
+void kuma_report_group(struct import *im);
+
+/* ---- kuma_maintenance.c: after kuma_note_shown() for all monitors */
+void kuma_convert_maintenance(struct import *im);
 
 /* ---- kuma_database.c */
 extern const struct import_field kuma_database_fields[];

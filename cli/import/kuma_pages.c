@@ -31,13 +31,15 @@ static int compare_weights(const void *a, const void *b)
 static json_t *rows_of(
 	const struct import *im, const char *table, const char *column, const json_t *parent)
 {
-	json_t *all = json_object_get(json_object_get(im->notes, "tables"), table), *row,
-	       *out = json_array(), **found = mem_array(json_array_size(all) + 1, sizeof(json_t *));
+	const json_t *all =
+		kuma_rows(im, table, json_object_get(json_object_get(im->notes, "tables"), table),
+			column, json_object_get(parent, "id"));
+	json_t *row, *out = json_array(),
+		     **found = mem_array(json_array_size(all) + 1, sizeof(json_t *));
 	size_t i, n = 0;
 
 	json_array_foreach (all, i, row)
-		if (json_equal(json_object_get(row, column), json_object_get(parent, "id")))
-			found[n++] = row;
+		found[n++] = row;
 	qsort(found, n, sizeof(json_t *), compare_weights);
 	for (i = 0; i < n; i++)
 		json_array_append(out, found[i]);

@@ -14,7 +14,7 @@
 
 #define TABLES                                                                                     \
 	"monitor", "tag", "monitor_tag", "monitor_notification", "notification", "proxy",          \
-		"maintenance", "status_page", "setting"
+		"maintenance", "monitor_maintenance", "status_page", "setting"
 const char *const kuma_tables[] = {TABLES, NULL};
 const char *const kuma_all_tables[] = {
 	TABLES, "group", "monitor_group", "status_page_cname", "incident", NULL};
@@ -156,9 +156,10 @@ static void add_settings(json_t *backup, const json_t *tables)
 	json_array_foreach (json_object_get(tables, "setting"), i, row) {
 		const char *key = value_text(row, "key", "");
 		if (strcmp(key, "tlsExpiryNotifyDays") == 0 ||
-			strcmp(key, "domainExpiryNotifyDays") == 0)
-			json_object_set_new(
-				backup, key, json_loads(value_text(row, "value", ""), 0, NULL));
+			strcmp(key, "domainExpiryNotifyDays") == 0 ||
+			strcmp(key, "serverTimezone") == 0)
+			json_object_set_new(backup, key,
+				json_loads(value_text(row, "value", ""), JSON_DECODE_ANY, NULL));
 	}
 }
 

@@ -136,11 +136,15 @@ static void rename_tags(struct import *im, json_t *labels, const json_t *kept)
 	}
 }
 
-static void report_recipients(struct import *im, size_t wanted, size_t routed)
+static void report_recipients(struct import *im, size_t wanted, size_t routed, bool is_silent)
 {
-	if (wanted == 0)
-		import_report_field(im, IMPORT_MAPPED, "notificationIDList", "labels",
-			"none: the label 'notify: nobody' selects a silent route");
+	if (is_silent)
+		import_report_field(im, IMPORT_APPROXIMATED, "notificationIDList", "labels",
+			"none, so it is silent: the label 'notify: nobody' selects a silent route. The "
+			"channels of coordinator.yml are still notified");
+	else if (wanted == 0)
+		import_report_field(im, IMPORT_APPROXIMATED, "notificationIDList", NULL,
+			IMPORT_NOBODY_NOTIFIED);
 	else if (routed == wanted)
 		import_report_field(im, IMPORT_MAPPED, "notificationIDList", "labels",
 			"each label selects the route to one channel");
@@ -152,11 +156,25 @@ static void report_recipients(struct import *im, size_t wanted, size_t routed)
 			"none of its notifications is imported; it takes the default route, if there is one");
 }
 
-/* Returns whether MONITOR is silent. */
-static bool label_monitor(struct import *im, json_t *monitor, json_t *ids, const json_t *channels)
+/* Where no monitor notifies, the user has only watched the dashboard, and has chosen no silence. */
+static bool any_monitor_notifies(const struct import *im)
 {
+	const char *name;
+	json_t *use;
+
+	json_object_foreach (json_object_get(im->notes, "uses"), name, use)
+		if (json_object_size(json_object_get(use, "ids")) > 0)
+			return true;
+	return false;
+}
+
+/* Returns whether the monitor of USE is silent. */
+static bool label_monitor(
+	struct import *im, const json_t *use, const json_t *channels, bool may_be_silent)
+{
+	json_t *monitor = json_object_get(use, "monitor"), *ids = json_object_get(use, "ids");
 	json_t *labels = json_object(), *used;
-	bool is_silent = json_object_size(ids) == 0;
+	bool is_silent = may_be_silent && json_object_size(ids) == 0;
 	const char *id;
 
 	import_begin(im, monitor, member_text(monitor, "name"));
@@ -164,7 +182,7 @@ static bool label_monitor(struct import *im, json_t *monitor, json_t *ids, const
 		if (member_text(channels, id) && json_object_size(labels) < LABELS_MAX)
 			json_object_set_new(
 				labels, member_text(channels, id), json_string(LABEL_VALUE));
-	report_recipients(im, json_object_size(ids), json_object_size(labels));
+	report_recipients(im, json_object_size(ids), json_object_size(labels), is_silent);
 	if (is_silent)
 		json_object_set_new(labels, "notify", json_string("nobody"));
 	rename_tags(im, labels, json_object_get(monitor, "labels"));
@@ -193,9 +211,8 @@ static json_t *shared_route(struct import *im, const char *name, json_t *keys)
 
 static const char advice[] =
 	"Each imported channel has a route, which selects the monitors that have the label "
-	"'CHANNEL: " LABEL_VALUE
-	"'. Uptime Kuma's default notifications become the route " DEFAULT_ROUTE
-	", which gets the alerts that match no other route.\n"
+	"'CHANNEL: " LABEL_VALUE "'. Uptime Kuma's default notifications become a default route, "
+	"which gets the alerts that match no other route.\n"
 	"An organization without routes sends all alerts to all of its channels. Its first route ends "
 	"that, so the channels that you already have need a route too. 'quorate apply --dry-run' warns "
 	"of the monitors that would lose recipients. The channels of coordinator.yml still get all alerts.\n"
@@ -206,19 +223,19 @@ void kuma_convert_notifications(struct import *im)
 {
 	json_t *defaults = json_array(), *use;
 	json_t *taken = member_or_add(im->object_names, "channels", json_object);
-	bool has_silent = false;
+	bool may_be_silent = any_monitor_notifies(im), has_silent = false;
+	char *default_route = import_prefixed(im, DEFAULT_ROUTE);
 	const char *name;
 
 	/* Routes have the names of their channels. */
 	json_object_update_missing_new(
-		taken, json_pack("{s:i, s:i}", DEFAULT_ROUTE, 1, SILENT_ROUTE, 1));
+		taken, json_pack("{s:i, s:i}", default_route, 1, SILENT_ROUTE, 1));
 	json_t *channels = add_channels(im, defaults);
 	json_object_foreach (json_object_get(im->notes, "uses"), name, use)
-		has_silent |= label_monitor(
-			im, json_object_get(use, "monitor"), json_object_get(use, "ids"), channels);
+		has_silent |= label_monitor(im, use, channels, may_be_silent);
 	if (json_array_size(defaults) > 0) {
 		json_t *route = shared_route(
-			im, DEFAULT_ROUTE, json_pack("{s:b, s:[]}", "default", true, "to"));
+			im, default_route, json_pack("{s:b, s:[]}", "default", true, "to"));
 		json_array_extend(json_object_get(route, "to"), defaults);
 	}
 	if (has_silent)
@@ -226,6 +243,7 @@ void kuma_convert_notifications(struct import *im)
 			json_pack("{s:{s:s}, s:b}", "labels", "notify", "nobody", "silent", true));
 	if (json_object_size(channels) > 0)
 		im->advice = advice;
+	free(default_route);
 	json_decref(defaults);
 	json_decref(channels);
 }

@@ -129,11 +129,12 @@ static char *new_name(struct import *im, const char *what)
 	const char *organization = im->options.organization;
 	char part[PART_MAX] = "", *name, *unique;
 
+	add_part(part, im->options.prefix ? im->options.prefix : "");
 	add_part(part, im->secret_prefix ? im->secret_prefix : "");
 	add_part(part, json_string_value(im->item));
 	if (strlen(part) > PART_MAX / 2)
 		part[PART_MAX / 2] = '\0';
-	if (!*part) /* the name has no letters of ASCII */
+	if (!*part || text_same(part, im->options.prefix)) /* the name has no letters of ASCII */
 		add_part(part, im->format->name);
 	add_part(part, what);
 	name = mem_printf(
@@ -145,12 +146,15 @@ static char *new_name(struct import *im, const char *what)
 
 json_t *import_secret(struct import *im, const char *what, const char *value)
 {
-	json_t *known = json_object_get(im->secret_of_value, value);
 	size_t size = strlen(value);
 	struct import_secret *s;
 
 	if (size < SECRET_VALUE_MIN_BYTES || size > SECRET_VALUE_MAX_BYTES)
 		return NULL;
+	/* A channel's recipient and its login may be one address, but are changed separately. */
+	char *key = mem_printf("%s\n%s", im->secret_prefix ? what : "", value);
+	json_t *known = json_object_get(im->secret_of_value, key);
+
 	if (!known) {
 		im->secret = mem_resize(im->secret, im->n_secrets + 1, sizeof(*im->secret));
 		s = &im->secret[im->n_secrets++];
@@ -159,8 +163,9 @@ json_t *import_secret(struct import *im, const char *what, const char *value)
 			.is_literal = im->secret_prefix != NULL,
 			.use = mem_printf("%s of %s", what, json_string_value(im->item))};
 		known = json_string(s->name);
-		json_object_set_new(im->secret_of_value, value, known);
+		json_object_set_new(im->secret_of_value, key, known);
 	}
+	mem_free_secret(key);
 	return json_pack("{s:O}", "secret", known);
 }
 

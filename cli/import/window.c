@@ -7,9 +7,11 @@
 #include "proto/base/text.h"
 
 #include <ctype.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 char *import_shell_word(const char *text)
 {
@@ -30,21 +32,59 @@ char *import_shell_word(const char *text)
 	return out;
 }
 
-void import_local_time(const struct import *im, int64_t start_s, struct tm *out)
+bool import_is_zone(const char *name)
+{
+	char *path = mem_printf("/usr/share/zoneinfo/%s", name), head[4];
+	int fd = strchr(name, '.') ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+	bool known = fd != -1 && read(fd, head, sizeof(head)) == sizeof(head) &&
+		     memcmp(head, "TZif", sizeof(head)) == 0;
+
+	if (fd != -1)
+		close(fd);
+	free(path);
+	return (known && name[0] != '/') || strcmp(name, "UTC") == 0;
+}
+
+/* Makes ZONE (NULL: that of the system) the local one, and returns the former, which the caller
+ * frees. */
+static char *switch_zone(const char *zone)
 {
 	char *before = mem_strdup(getenv("TZ"));
-	time_t at = (time_t)start_s;
 
-	setenv("TZ", im->options.zone ? im->options.zone : "UTC", 1);
-	tzset();
-	if (!localtime_r(&at, out))
-		*out = (struct tm){.tm_mday = 1};
-	if (before)
-		setenv("TZ", before, 1);
+	if (zone)
+		setenv("TZ", zone, 1);
 	else
 		unsetenv("TZ");
 	tzset();
+	return before;
+}
+
+void import_local_time(const struct import *im, int64_t start_s, struct tm *out)
+{
+	char *before = switch_zone(im->options.zone ? im->options.zone : "UTC");
+	time_t at = (time_t)start_s;
+
+	if (!localtime_r(&at, out))
+		*out = (struct tm){.tm_mday = 1};
+	free(switch_zone(before));
 	free(before);
+}
+
+int64_t import_time_in_zone(const char *text, const char *zone)
+{
+	struct tm local = {0};
+	const char *rest = strptime(text, "%Y-%m-%d", &local);
+
+	if (!rest || !*rest || !strchr(" T", *rest) || !strptime(rest + 1, "%H:%M", &local) ||
+		local.tm_year < 100 || local.tm_year > 8000)
+		return -1;
+	char *before = switch_zone(zone);
+
+	local.tm_isdst = -1;
+	time_t at = mktime(&local);
+	free(switch_zone(before));
+	free(before);
+	return at;
 }
 
 /* Adds " OPTION WORD" to *LINE. */
@@ -111,7 +151,7 @@ void import_window(struct import *im, const struct import_window *w)
 	char *line = mem_strdup("quorate maintenance add"), minutes[32];
 
 	add_scope(im, w, &line);
-	if (!w->at)
+	if (!w->at || w->start_s > 0)
 		add_time(&line, "--from", w->start_s);
 	if (w->every)
 		add_recurrence(im, w, &line);

@@ -443,6 +443,8 @@ const struct translation catalog_ja[] = {
 		"このチャネルにはまだアラートが届きません。ルートの 'to' に指定してください"},
 	{"no member of the rota '%s' has '%s', so '%s' uses their other ways; add it to the people",
 		"当番表 '%s' には '%s' を持つメンバーがいないため、'%s' はほかの連絡方法を使います。担当者に追加してください"},
+	{"it replaces a monitor with this id that has another name and target; if it is from a second Uptime Kuma, import that with --prefix, and apply the first one's file again",
+		"名前も対象も異なる、同じ ID のモニターを置き換えます。2 台目の Uptime Kuma のものであれば、--prefix を付けてインポートし、1 台目のファイルをもう一度適用してください"},
 	{"no monitor has %s", "%sを持つモニターはありません"},
 	{"no monitor of its organizations has %s", "対象の組織に%sを持つモニターはありません"},
 	{"no monitor of organization '%s' has %s", "組織 '%s' に%sを持つモニターはありません"},
