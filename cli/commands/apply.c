@@ -199,17 +199,18 @@ static int add_source(struct cli *cli, const struct args *args, json_t *body)
 	return 0;
 }
 
-static void note_new_channels(struct cli *cli, const json_t *objects)
+/* TYPE is "channel" or "person". */
+static void note_new_receivers(struct cli *cli, const json_t *objects, const char *type)
 {
 	const json_t *first = NULL, *item;
 	size_t i, n = 0;
 
 	json_array_foreach (objects, i, item)
-		if (text_same(value_text(item, "type", NULL), "channel") &&
+		if (text_same(value_text(item, "type", NULL), type) &&
 			text_same(value_text(item, "kind", NULL), "create") && n++ == 0)
 			first = item;
 	if (first)
-		receivers_note_channel_test(cli, value_text(first, "organization", ""),
+		receivers_note_test(cli, type, value_text(first, "organization", ""),
 			value_text(first, "name", ""), n);
 }
 
@@ -234,8 +235,24 @@ static void print_notes(struct cli *cli, const json_t *answer, bool dry_run)
 			!text_same(value_text(item, "kind", NULL), "unchanged"))
 			status_page_warn_empty(cli, item);
 	}
-	if (!dry_run)
-		note_new_channels(cli, value_at(answer, "objects"));
+	if (dry_run)
+		return;
+	note_new_receivers(cli, value_at(answer, "objects"), "channel");
+	note_new_receivers(cli, value_at(answer, "objects"), "person");
+}
+
+static bool has_new_check(const json_t *item)
+{
+	bool is_new = text_same(value_text(item, "kind", NULL), "create");
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (value_at(item, "changes"), i, one)
+		is_new |= first_verdict_depends_on(value_text(one, "path", ""));
+	/* The result would repeat a warning that the probes may not contact the target. */
+	json_array_foreach (value_at(item, "warnings"), i, one)
+		is_new &= !strstr(value_text(one, "message", ""), "probe.yml");
+	return is_new;
 }
 
 /* The results of the monitors are in the order of the request. Jobs and paused monitors have no
@@ -248,8 +265,7 @@ static void warn_of_first_results(struct cli *cli, const json_t *body, const jso
 	json_array_foreach (value_at(response, "items"), i, item) {
 		const json_t *written = json_array_get(value_at(body, "monitors"), i);
 
-		if (text_same(value_text(item, "kind", NULL), "create") &&
-			!json_is_false(value_at(written, "enabled")) &&
+		if (has_new_check(item) && !json_is_false(value_at(written, "enabled")) &&
 			!value_at(written, "heartbeat") &&
 			!text_same(value_text(written, "type", NULL), "heartbeat"))
 			json_array_append(created, item);
@@ -381,7 +397,7 @@ static const struct cli_option apply_options[] = {
 	{"file", 'f', "FILE",
 		"a file, or a directory of files; - is standard input; may be repeated"},
 	{"dry-run", 'n', NULL, "show what would change, and change nothing"},
-	{"no-wait", 0, NULL, "do not wait for the first results of new monitors"},
+	{"no-wait", 0, NULL, "do not wait for the first results of monitors"},
 	{"source", 0, "NAME", "the origin of these files, for example the name of a repository"},
 	{"prune", 0, NULL,
 		"remove objects that were applied with this --source and are not in the files any "
@@ -397,7 +413,7 @@ const struct command apply_commands[] = {
 			"All files together are one change: everything is applied, or nothing. Objects "
 			"that are not in the files stay, unless --prune is given.\n"
 			"Lines begin with + (created), ~ (updated), - (removed) or = (unchanged).\n\n"
-			"It then waits up to 5 seconds for the first results of at most 20 new monitors, and "
+			"It then waits up to 5 seconds for the first results of at most 20 monitors with a new or changed check, and "
 			"warns of those that are down or cannot be checked. Warnings do not change the exit "
 			"status."},
 	{0},

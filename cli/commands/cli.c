@@ -4,6 +4,7 @@
 #include "cli/client/client.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/table.h"
 #include "proto/base/terminal.h"
 #include "proto/base/text.h"
@@ -266,4 +267,32 @@ void cli_print_warnings(struct cli *cli, const char *name, const json_t *object)
 	json_array_foreach (json_object_get(object, "warnings"), i, warning)
 		cli_note(cli, "quorate: warning: %s%s%s: %s", name ? name : "", name ? ": " : "",
 			value_text(warning, "path", ""), value_text(warning, "message", "?"));
+}
+
+void cli_print_shared_warnings(struct cli *cli, const json_t *monitors)
+{
+	json_t *targets_of = json_object(), *monitor, *warning, *targets;
+	const char *text;
+	size_t i, k;
+
+	json_array_foreach (monitors, i, monitor)
+		json_array_foreach (json_object_get(monitor, "warnings"), k, warning) {
+			char *key = mem_printf("%s: %s", value_text(warning, "path", ""),
+				value_text(warning, "message", "?"));
+
+			json_array_append_new(member_or_add(targets_of, key, json_array),
+				json_string(value_text(
+					monitor, "target", value_text(monitor, "name", "?"))));
+			free(key);
+		}
+	json_object_foreach (targets_of, text, targets) {
+		const char *first = json_string_value(json_array_get(targets, 0));
+
+		if (json_array_size(targets) == 1)
+			cli_note(cli, "quorate: warning: %s: %s", first, text);
+		else
+			cli_note(cli, "quorate: warning: %s and %zu more: %s", first,
+				json_array_size(targets) - 1, text);
+	}
+	json_decref(targets_of);
 }

@@ -180,6 +180,8 @@ void cli_print_table(struct cli *cli, const char *const *columns, const json_t *
 /* Prints "quorate: warning: [NAME: ]PATH: MESSAGE" to ERR for each member of "warnings" in
  * OBJECT. */
 void cli_print_warnings(struct cli *cli, const char *name, const json_t *object);
+/* The same for several MONITORS. A warning that some of them share is printed once. */
+void cli_print_shared_warnings(struct cli *cli, const json_t *monitors);
 /* Outputs a secret that is shown only once: to SAVE, a new file that only the user can read, or to
  * OUT if SAVE is NULL. */
 int cli_print_secret(struct cli *cli, const char *secret, const char *save);

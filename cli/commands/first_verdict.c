@@ -21,7 +21,7 @@
 #define APPLY_POLL_MS      100
 #define APPLY_MONITORS_MAX 20
 
-/* Whether a probe that takes part has not reported yet. The probes in the list LOST (may be NULL)
+/* Whether a probe that takes part has not yet reported on the present settings. The probes in the list LOST (may be NULL)
  * keep their seats, but are not going to. */
 static bool expects_votes(const json_t *explanation, const json_t *lost)
 {
@@ -29,8 +29,9 @@ static bool expects_votes(const json_t *explanation, const json_t *lost)
 	size_t i;
 
 	json_array_foreach (value_at(explanation, "votes"), i, vote)
-		if (text_same(value_text(vote, "fate", NULL), "absent") &&
-			!value_text(vote, "reason", NULL) &&
+		if ((text_same(value_text(vote, "fate", NULL), "outdated") ||
+			    (text_same(value_text(vote, "fate", NULL), "absent") &&
+				    !value_text(vote, "reason", NULL))) &&
 			!item_with(value_at(lost, "items"), "name", value_text(vote, "probe", "")))
 			return true;
 	return false;
@@ -138,6 +139,12 @@ static bool poll_monitor(struct cli *cli, const json_t *monitor, bool last, json
 	return done;
 }
 
+static bool is_checked(const json_t *monitor)
+{
+	return !json_is_false(value_at(monitor, "enabled")) &&
+	       !text_same(value_text(monitor, "type", NULL), "heartbeat");
+}
+
 void first_verdicts_print(struct cli *cli, const json_t *monitors)
 {
 	int64_t until_ms = clock_now_ms() + WAIT_MS;
@@ -145,8 +152,7 @@ void first_verdicts_print(struct cli *cli, const json_t *monitors)
 	size_t i;
 
 	json_array_foreach (monitors, i, monitor)
-		if (!json_is_false(value_at(monitor, "enabled")) &&
-			!text_same(value_text(monitor, "type", NULL), "heartbeat"))
+		if (is_checked(monitor))
 			json_array_append(waiting, monitor);
 	for (int polls = 1; json_array_size(waiting) > 0; polls++) {
 		nanosleep(&(struct timespec){.tv_nsec = POLL_MS * 1000000L}, NULL);
@@ -206,49 +212,85 @@ static void await_results(struct first_results *f, int wait_ms, int poll_ms)
 	json_decref(f->lost);
 }
 
-/* One result is enough to see a redirect. */
-static bool report_redirect(struct first_results *f, const json_t *explanation)
+/* Whether a vote on the present settings has VERDICT. */
+static bool has_vote(const json_t *explanation, const char *verdict)
 {
-	if (!item_with(value_at(explanation, "votes"), "fate", "counted") &&
-		expects_votes(explanation, f->lost))
-		return false;
+	const json_t *vote;
+	size_t i;
+
+	json_array_foreach (value_at(explanation, "votes"), i, vote)
+		if (text_same(value_text(vote, "verdict", NULL), verdict) &&
+			!text_same(value_text(vote, "fate", NULL), "outdated"))
+			return true;
+	return false;
+}
+
+/* The coordinator has warned of a monitor that has no probe at all. */
+static void warn_of_failure(struct first_results *f, const json_t *explanation)
+{
+	const char *decision = value_text(explanation, "decision", "undetermined"),
+		   *name = value_text(explanation, "monitor.name", "?"),
+		   *remedy = value_text(explanation, "address_remedy", NULL);
+	bool may_work = has_vote(explanation, "up") || has_vote(explanation, "warning");
+
+	if (text_same(decision, "down") || (!may_work && has_vote(explanation, "down")))
+		cli_note(f->cli, "quorate: warning: %s: is down: %s", name,
+			detail_of(explanation, "down"));
+	else if (!may_work && json_array_size(value_at(explanation, "votes")) > 0 &&
+		 text_same(decision, "undetermined"))
+		cli_note(f->cli, "quorate: warning: %s: cannot be checked: %s", name,
+			detail_of(explanation, decision));
+	if (remedy && !is_forbidden(explanation))
+		cli_note(f->cli,
+			"quorate: warning: %s: only some probes may contact its address, so it may have no quorum; for the others, %s",
+			name, remedy);
 	note_redirect(f->cli, explanation);
+	note_forbidden(explanation, f->remedies);
+}
+
+/* One success is enough to see a redirect, but one failure may be regional. */
+static bool report_first_vote(struct first_results *f, const json_t *explanation)
+{
+	if (!has_vote(explanation, "up") && expects_votes(explanation, f->lost))
+		return false;
+	warn_of_failure(f, explanation);
 	return true;
 }
 
 void first_verdicts_note(struct cli *cli, const json_t *monitors)
 {
-	struct first_results f = {.cli = cli, .waiting = json_array(), .report = report_redirect};
+	struct first_results f = {.cli = cli,
+		.waiting = json_array(),
+		.remedies = json_object(),
+		.report = report_first_vote};
 	json_t *monitor;
 	size_t i;
 
 	json_array_foreach (monitors, i, monitor)
-		if (!json_is_false(value_at(monitor, "enabled")) &&
-			text_same(value_text(monitor, "type", NULL), "http"))
+		if (is_checked(monitor))
 			json_array_append(f.waiting, monitor);
 	await_results(&f, BRIEF_WAIT_MS, BRIEF_POLL_MS);
+	warn_of_forbidden(cli, f.remedies);
 	json_decref(f.waiting);
 }
 
-/* The coordinator has warned of a monitor that has no probe at all. */
-static bool report_failure(struct first_results *f, const json_t *explanation)
+static bool report_decision(struct first_results *f, const json_t *explanation)
 {
-	const char *decision = value_text(explanation, "decision", "undetermined"),
-		   *name = value_text(explanation, "monitor.name", "?");
-	const json_t *votes = value_at(explanation, "votes");
-	bool is_decided = !text_same(decision, "undetermined");
-
-	if (!is_decided && expects_votes(explanation, f->lost))
+	if (text_same(value_text(explanation, "decision", "undetermined"), "undetermined") &&
+		expects_votes(explanation, f->lost))
 		return false;
-	if (text_same(decision, "down") || (!is_decided && item_with(votes, "verdict", "down")))
-		cli_note(f->cli, "quorate: warning: %s: is down: %s", name,
-			detail_of(explanation, "down"));
-	else if (!is_decided && json_array_size(votes) > 0 && !item_with(votes, "verdict", "up"))
-		cli_note(f->cli, "quorate: warning: %s: cannot be checked: %s", name,
-			detail_of(explanation, decision));
-	note_redirect(f->cli, explanation);
-	note_forbidden(explanation, f->remedies);
+	warn_of_failure(f, explanation);
 	return true;
+}
+
+bool first_verdict_depends_on(const char *path)
+{
+	static const char *const members[] = {
+		"type", "target", "request", "expect", "steps", "regions", NULL};
+	char member[16];
+
+	snprintf(member, sizeof(member), "%.*s", (int)strcspn(path, ".["), path);
+	return name_index(members, member, -1) != -1;
 }
 
 static bool has_voting_probe(struct cli *cli)
@@ -271,7 +313,7 @@ void first_verdicts_warn(struct cli *cli, const json_t *monitors)
 	struct first_results f = {.cli = cli,
 		.waiting = json_array(),
 		.remedies = json_object(),
-		.report = report_failure};
+		.report = report_decision};
 
 	(void)fflush(cli->out);
 	for (size_t i = 0; i < n && i < APPLY_MONITORS_MAX; i++)
@@ -281,7 +323,7 @@ void first_verdicts_warn(struct cli *cli, const json_t *monitors)
 	n += json_array_size(f.waiting);
 	warn_of_forbidden(cli, f.remedies);
 	if (n > 0)
-		cli_note(cli, "quorate: note: %zu new %s no result yet; see 'quorate status'", n,
+		cli_note(cli, "quorate: note: %zu %s no result yet; see 'quorate status'", n,
 			PLURAL(n, "monitor has", "monitors have"));
 	json_decref(f.waiting);
 }

@@ -150,7 +150,7 @@ void cli_note_others(struct cli *cli, const json_t *object)
 
 	if (*others)
 		cli_note(cli,
-			"quorate: warning: '%s' does not cover the matching monitors of %s; --org selects the organization",
+			"quorate: warning: '%s' does not cover the matching monitors of %s; for those, add one with --org, or with 'organization' in a file",
 			value_text(object, "name", "?"), others);
 	free(others);
 }

@@ -82,6 +82,11 @@ static void note_frozen_server(struct cli *cli, const json_t *monitor)
 			options);
 }
 
+static bool adds_several(const struct args *args)
+{
+	return args->n_operands > 1 || args_has(args, "list");
+}
+
 /* Creates MONITOR, and appends the response to CREATED. */
 static int post(struct cli *cli, const json_t *monitor, struct files *files, json_t *created)
 {
@@ -94,11 +99,8 @@ static int post(struct cli *cli, const json_t *monitor, struct files *files, jso
 	if (done)
 		json_array_append(created, answer);
 	if (done && !cli->json) {
-		cli_print_warnings(cli,
-			cli->args->n_operands > 1 || args_has(cli->args, "list")
-				? value_text(monitor, "target", monitor_flags_target(monitor))
-				: NULL,
-			answer);
+		if (!adds_several(cli->args))
+			cli_print_warnings(cli, NULL, answer);
 		cli_note(cli, "Monitor %s is registered.", value_text(answer, "name", "?"));
 		note_frozen_server(cli, answer);
 	}
@@ -449,6 +451,8 @@ static int command_monitor_add(struct cli *cli, const struct args *args)
 					   json_array_size(targets) ? json_array_get(targets, 0)
 								    : options,
 					   created);
+	if (adds_several(args) && !cli->json)
+		cli_print_shared_warnings(cli, created);
 	if (json_array_size(created) > 0 &&
 		print_created(cli, args, name ? 0 : json_array_size(targets), created) != CLI_OK)
 		status = CLI_FAILED;

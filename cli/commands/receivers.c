@@ -88,14 +88,18 @@ void receivers_note_on_call(struct cli *cli, const char *organization, const cha
 	free(name);
 }
 
-void receivers_note_channel_test(
-	struct cli *cli, const char *organization, const char *name, size_t n_channels)
+void receivers_note_test(
+	struct cli *cli, const char *noun, const char *organization, const char *name, size_t n)
 {
+	bool is_person = strcmp(noun, "person") == 0;
+
 	if (cli->json)
 		return;
 	cli_note(cli,
-		"quorate: note: only a message shows whether a channel delivers; send one%s with: quorate channel test %s/%s",
-		n_channels > 1 ? " through each new channel, beginning" : "", organization, name);
+		"quorate: note: only a message shows whether a new %s is reached; %s: quorate %s test %s%s%s",
+		noun, n > 1 ? "test each, beginning with" : "send one with", noun,
+		is_person ? name : organization, is_person ? " --org " : "/",
+		is_person ? organization : name);
 }
 
 static void note_changed_rotas(struct cli *cli, const json_t *before, const json_t *after)
@@ -155,7 +159,7 @@ static int change(struct cli *cli, const struct args *args, json_t *item)
 	if (result == CLI_OK)
 		cli_print_warnings(cli, name, reply);
 	if (result == CLI_OK && strcmp(noun, "channel") == 0 && strcmp(done, "added") == 0)
-		receivers_note_channel_test(cli, value_text(document, "organization", ""), name, 1);
+		receivers_note_test(cli, noun, value_text(document, "organization", ""), name, 1);
 out:
 	json_decref(before);
 	json_decref(document);

@@ -21,9 +21,9 @@ void receivers_note_on_call(struct cli *cli, const char *organization, const cha
 json_t *channel_run_test(struct cli *cli, const char *name, bool quiet);
 /* Prints the result of the test of a channel. */
 void channel_print_test(struct cli *cli, const json_t *response);
-/* Suggests a test of N_CHANNELS new channels, of which NAME is the first. */
-void receivers_note_channel_test(
-	struct cli *cli, const char *organization, const char *name, size_t n_channels);
+/* Suggests a test of N new channels or people, by NOUN, of which NAME is the first. */
+void receivers_note_test(
+	struct cli *cli, const char *noun, const char *organization, const char *name, size_t n);
 
 extern const struct cli_option receivers_options[];
 

@@ -43,8 +43,12 @@ int receivers_read_field(struct cli *cli, json_t *item, const char *word)
 	json_t *text = equals[1] == '!' ? json_string(equals + 1) : NULL;
 	if (!text && yaml_load_text(word, equals + 1, strlen(equals + 1), &doc, &error) == -1)
 		return cli_usage(cli, "'%s' is not accepted: %s", word, error.message);
-	json_t *value = text ? text : json_incref(yaml_root(doc));
 	char *key = mem_strndup(word, (size_t)(equals - word));
+	/* It would also take a phone number or the ID of a chat for a number. */
+	if (!text && json_is_number(yaml_root(doc)) &&
+		(text_same(key, "to") || text_same(key, "from")))
+		text = json_string(equals + 1);
+	json_t *value = text ? text : json_incref(yaml_root(doc));
 	if (json_object_get(item, key) && !json_equal(json_object_get(item, key), value))
 		status = cli_no_effect(
 			cli, "%s is given more than once; the earlier value has no effect", key);

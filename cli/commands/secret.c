@@ -60,7 +60,7 @@ static int command_secret_set(struct cli *cli, const struct args *args)
 	cli_print_warnings(cli, name, response);
 	if (value_int(response, "monitors", 0) > 0)
 		return cli_confirm(cli, response,
-			"Secret %s has a new value; the probes that vote on its monitors (%s) get it now.",
+			"Secret %s has a new value; the probes that vote on its monitors (%s) get it now. 'quorate monitor check NAME' shows whether it works.",
 			name, value_text(response, "monitors", "?"));
 	return cli_confirm(cli, response,
 		"Secret %s is stored. Monitors and channels refer to it as {secret: %s}.", name,

@@ -277,7 +277,8 @@ static void examine_routes(struct emptied *e, const struct receivers *rc)
 		if (!has_criteria(&s.about) || silent_route_is_of_label(route) ||
 			!route_is_within(route, e->scope) || !is_emptied(e, &s, &last))
 			continue;
-		tr_format(message, sizeof(message), "route '%.200s' loses its last monitor",
+		tr_format(message, sizeof(message),
+			"route '%.200s' loses its last monitor; if that is not intended, adapt the route's services and labels, or the monitor's",
 			route->title ? route->title : route->name);
 		warn(e, &s, last, message);
 	}

@@ -3,6 +3,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/silent_routes.h"
 #include "coordinator/registry/zones.h"
+#include "proto/base/i18n.h"
 #include "proto/base/nearest.h"
 #include "coordinator/registry/customer_routes.h"
 #include "coordinator/registry/rota_ways.h"
@@ -140,11 +141,15 @@ static void check_names_known(const struct receivers *rc, const struct strings *
 			      : "is empty; accepted: names of people, channels and groups");
 	for (size_t i = 0; i < to->n; i++) {
 		const char *name = to->item[i];
-		if (!(rotas ? receivers_have_recipient(rc, name) : receivers_have(rc, name)))
-			problems_add(p, path,
-				rotas ? "the organization has no person, no channel, no rota and no group '%.64s'%s"
-				      : "the organization has no person, no channel and no group '%.64s'%s",
-				name, nearest_hint(nearest(rc, name, rotas), hint));
+		if (rotas ? receivers_have_recipient(rc, name) : receivers_have(rc, name))
+			continue;
+		if (!*nearest_hint(nearest(rc, name, rotas), hint))
+			tr_format(hint, sizeof(hint),
+				"; add it first, unless it is in coordinator.yml, whose channels need no route");
+		problems_add(p, path,
+			rotas ? "the organization has no person, no channel, no rota and no group '%.64s'%s"
+			      : "the organization has no person, no channel and no group '%.64s'%s",
+			name, hint);
 	}
 }
 

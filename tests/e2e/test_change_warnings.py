@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """docs/warnings.md: what a change says about objects that are valid but cannot work."""
+import itertools
 import json
 import re
 import signal
@@ -24,7 +25,7 @@ ROUTED = {**WORKS, "routes": [REST]}
 ROWS: list[tuple[dict[str, Any], dict[str, Any], str | None]] = [
     ({}, WORKS, None),
     ({}, {**ROUTED, "channels": [CHAT, PAGER], "routes": [{"name": "page", "labels": {"team": "web"}, "to": ["pager"]}, REST]}, None),
-    ({}, {"monitors": [SHOP, {**SHOP, "name": "cart"}]}, r"notify nobody, because a channel has not yet.*Monitors \(2\)"),
+    ({}, {"monitors": [SHOP, {**SHOP, "name": "cart"}]}, r"no channel would be notified.*not yet.*'organizations' of a route.*Monitors \(2\)"),
     ({"channels": [CHAT]}, {"monitors": [SHOP], "routes": [{"name": "quiet", "services": ["shop"], "silent": True}, REST]}, None),
     (WORKS, {"channels": [{**CHAT, "kinds": ["slow"]}]}, "notify nobody.*kinds must include down.*shop"),
     (ROUTED, {"routes": [{"name": "rest", "to": ["chat"], "severities": ["warning"]}]}, "notify nobody.*severities critical.*shop"),
@@ -180,10 +181,29 @@ def test_apply_first_results(lab: Lab) -> None:
             {"name": "job", "heartbeat": "1h"}, {"name": "paused", "tcp": f"127.0.0.1:{free_port()}", "enabled": False}]
         text = apply(monitors)
         lines = (r"admin: is down: status 401", r"typo: is down: .*wwww", r"nas: cannot be checked: .*192\.168\.77\.5", r"moved: .*--follow",
-                 r"add \"192\.168\.77\.5\" to the list 'allow'", r"note: 1 new monitor has no result yet")
+                 r"add \"192\.168\.77\.5\" to the list 'allow'", r"note: 1 monitor has no result yet")
         check(all(re.search(line, text) for line in lines) and len(text.splitlines()) == len(lines), text)
         equal(apply(monitors), "", "the same file again")
         for option in ("--dry-run", "--no-wait"):
             equal(apply([{"name": "other", "http": base + "/admin"}], option), "", f"the messages with {option}")
+    check("works: is down: status 401" in apply([{"name": "works", "http": base + "/admin"}]), "the result of a changed check")
+    equal(apply([{"name": "works", "http": base + "/admin", "memo": "known"}]), "", "the messages if the check stays")
+    # On a busy machine, a result can take longer than these commands wait.
+    numbers = itertools.count()
+    for words in (("set", "moved", "--http"), ("add", "{}", "--http")):
+        wait_for(lambda w=words: "is down: status 401" in lab.cli(
+            c, "monitor", *(one.format(f"script{next(numbers)}") for one in w), f"{base}/admin?{next(numbers)}").stderr, f"a failure after {words}")
     many = apply([{"name": f"n{i}", "http": f"{base}/admin?{i}"} for i in range(23)])
-    check(many.count("is down") + int(re.findall(r"(\d+) new monitors have no", many)[0]) == 23 and many.count("is down") <= 20, many)
+    check(many.count("is down") + int(re.findall(r"(\d+) monitors have no", many)[0]) == 23 and many.count("is down") <= 20, many)
+
+
+@needs(seconds=2)
+def test_warning_for_several(lab: Lab) -> None:
+    """`monitor add` gives a warning once for all of its targets, and `channel add` takes the id of a chat as it is typed."""
+    c = lab.coordinator().start()
+    lines = lab.cli(c, "monitor", "add", "--list", "-", input="a.test\nb.test\nc.test\n").stderr.splitlines()
+    equal([line.partition(": no channel")[0] for line in lines if "no channel" in line],
+          ["quorate: warning: https://a.test/ and 2 more: notifications"], "the warnings")
+    secret(c, "bot", "12:invented")
+    done = lab.cli(c, "channel", "add", "chat", "telegram={secret: bot}", "to=-100123")
+    equal((done.returncode, c.api.must("GET", "/api/v1/receivers/default")["channels"][0]["to"]), (0, "-100123"), done.stderr)

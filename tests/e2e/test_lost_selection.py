@@ -31,7 +31,7 @@ def warnings(response):
 
 
 def emptied(response):
-    return sorted(w.removesuffix(" loses its last monitor") for w in warnings(response) if w.endswith("last monitor"))
+    return sorted(w.partition(" loses its last monitor")[0] for w in warnings(response) if "loses its last monitor" in w)
 
 
 @needs(seconds=2)
@@ -80,7 +80,8 @@ def test_first_route(lab: Lab) -> None:
     shop, both = {"name": "shop", "services": ["shop"], "to": ["chat", "phone"]}, {"name": "all", "to": ["chat", "phone"]}
     for file, wanted in (({"routes": [shop]}, "(1): 'other'. Channels that need a route: 'chat', 'phone'"),
                          ({"routes": [{**both, "to": ["chat"]}]}, "Channels that need a route: 'phone'"),
-                         ({"routes": [{**both, "every": "day", "at": "00:00", "for": "23h"}]}, "(2)"),
+                         ({"routes": [{**both, "every": "day", "at": "00:00", "for": "23h"}]}, None),  # that warns of the other hour
+                         ({"routes": [{**both, "to": ["turns"]}], "rotas": [{"name": "turns", "members": ["chat", "phone"], "from": "2020-01-06"}]}, None),
                          ({"routes": [shop, both]}, None),
                          ({"routes": [shop], "monitors": [{**OTHER, "service": "shop"}, {**OTHER, "name": "new"}]}, None),
                          ({"routes": [{"name": "quiet", "services": ["shop"], "silent": True}]}, None)):

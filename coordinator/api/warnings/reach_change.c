@@ -118,6 +118,23 @@ static json_t *unrouted_channels(const struct reach_change *x, const struct rece
 	return set;
 }
 
+/* Whether CHANNEL, which is "organization/name" or a way such as "organization/name.email", is of a
+ * member of a rota. Those get no alerts while they are off duty. */
+static bool takes_turns(const struct receivers *rc, const char *channel)
+{
+	const char *name = strchr(channel, '/') + 1;
+	char *person = mem_strndup(name, strcspn(name, "."));
+	bool found = false;
+
+	for (size_t i = 0; i < rc->rotas.n; i++) {
+		const struct strings *members = &((const struct rota *)rc->rotas.item)[i].members;
+
+		found |= strings_have(members, name) || strings_have(members, person);
+	}
+	free(person);
+	return found;
+}
+
 static void compare_receivers(
 	const struct reach_change *x, struct organization_reach *o, struct receivers *const *rc)
 {
@@ -138,7 +155,7 @@ static void compare_receivers(
 	o->kept_channels = unrouted_channels(x, rc[BEFORE]);
 	present = unrouted_channels(x, rc[AFTER]);
 	json_object_foreach_safe (o->kept_channels, next, name, item)
-		if (!json_object_get(present, name))
+		if (!json_object_get(present, name) || takes_turns(rc[AFTER], name))
 			json_object_del(o->kept_channels, name);
 	json_decref(present);
 }
@@ -194,14 +211,14 @@ static char *write_selection(char *at, const struct receivers *rc, const struct 
 	return at;
 }
 
-static void note_lost_channels(struct class_verdict *v, json_t *kept, json_t *recipients)
+/* A channel that is reached at some hours has its route. */
+static void note_reached_channels(struct class_verdict *v, json_t *recipients)
 {
 	const char *channel;
 	json_t *unused;
 
-	json_object_foreach (kept, channel, unused)
-		if (!json_object_get(recipients, channel))
-			json_object_set_new(v->lost_channels, channel, json_null());
+	json_object_foreach (recipients, channel, unused)
+		json_object_del(v->lost_channels, channel);
 	json_decref(recipients);
 }
 
@@ -212,7 +229,7 @@ static void run_planner(const struct reach_change *x, struct organization_reach 
 
 	routing_set_monitor_attributes(&alert, m);
 	if (side == AFTER && o->kept_channels)
-		v->lost_channels = json_object();
+		v->lost_channels = json_copy(o->kept_channels);
 	for (size_t i = 0; i < o->n_instants; i++) {
 		const struct planner_routing *routing = get_routing(x, o, side, i);
 		struct planner_history history = {0};
@@ -221,8 +238,8 @@ static void run_planner(const struct reach_change *x, struct organization_reach 
 			v->unreached |= UINT64_C(1) << i;
 		routing_clear_history(&history);
 		if (v->lost_channels)
-			note_lost_channels(v, o->kept_channels,
-				recipients_of(routing, &alert, o->instant_wall_ms[i]));
+			note_reached_channels(
+				v, recipients_of(routing, &alert, o->instant_wall_ms[i]));
 	}
 	routing_clear_alert(&alert);
 }

@@ -4,6 +4,7 @@
 
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,7 +23,7 @@ static const char *gap_text(enum reach_gap gap)
 	switch (gap) {
 	case GAP_NO_CHANNEL_YET:
 		return tr(
-			"an outage would notify nobody, because a channel has not yet been added");
+			"no channel would be notified of an outage, because one has not yet been added");
 	case GAP_NO_CHANNEL:
 		return tr("an outage would notify nobody, because no channel is left");
 	case GAP_NO_ROUTE:
@@ -61,7 +62,11 @@ void unnotified_note_loss(void *review, const struct reach_loss *loss)
 
 	if (json_object_size(loss->lost_channels) > 0)
 		note_first_route(review, loss);
-	if (loss->gap != GAP_NONE)
+	if (loss->gap == GAP_NO_CHANNEL_YET && !text_same(m->organization, ORGANIZATION_DEFAULT) &&
+		!scope_is_customers(((const struct review *)review)->r->scope))
+		findings_add(review, &subject, "notifications",
+			tr("no channel would be notified of an outage, because its organization does not yet have one; add one there, or add the organization to 'organizations' of a route of 'default'"));
+	else if (loss->gap != GAP_NONE)
 		findings_add(review, &subject, "notifications", gap_text(loss->gap));
 }
 
