@@ -87,6 +87,7 @@ void database_page_note_failed_start(struct coordinator *c, const struct store_p
 		return;
 	/* The connections above may have taken long, which is part of the wait. */
 	(void)database_page_read(c->conf.state_dir, &page);
+	page.is_of_start = true;
 	page.waited_ms = is_replaced || page.waited_ms == UNSET ? 0 : page.waited_ms;
 	if (page.waited_ms >= c->conf.wake_after_ms && page.retry_in_ms == 0)
 		send_page(c, &page, error);

@@ -266,16 +266,16 @@ static void a_restart_neither_wakes_nor_leaves_an_incident_open(void **state UNU
 static void a_start_without_the_database_sends_the_page_once(void **state UNUSED)
 {
 	static const struct row rows[] = {
-		{PAGER, "D 6 X 90x", "12:resolve 12:trigger"},
-		{SMS, "D 6 X 90x", "12:sms"},
-		{PUSH, "D 6 X 90x", "0:quiet 12:loud"},
+		{PAGER, "D 6 X 90x", "14:resolve 14:trigger"},
+		{SMS, "D 6 X 90x", "14:sms"},
+		{PUSH, "D 6 X 90x", "0:quiet 14:loud"},
 		{CHAT, "D 6 X 90x", "0:chat"},
 		{PROGRAM, "D 6 X 90x", "0:degraded"},
 		/* The process has exited before it noticed. */
 		{PAGER, "X 90x", "14:resolve 14:trigger"},
 		{SMS, "D 20 X 90x", "12:sms"},
-		{SMS, "D 6 X N 50x n 90x", "12:sms 42:sms 72:sms"},
-		{SMS, "D 6 X 10x B 90x", "12:sms"},
+		{SMS, "D 6 X N 50x n 90x", "14:sms 44:sms 74:sms"},
+		{SMS, "D 6 X 10x B 90x", "14:sms"},
 		{PAGER, "W D 6 X 90x", ""},
 	};
 	check_rows(WAKE_MS, rows, ARRAY_LEN(rows));
@@ -287,9 +287,9 @@ static void a_start_with_the_database_drops_the_page_or_resolves_it(void **state
 	static const struct row rows[] = {
 		{PAGER, "D 6 X 4x R", ""},
 		{PAGER, "D 6 X 4x R 20 X 10x", ""},
-		{PAGER, "D 6 X 10x R", "12:resolve 12:trigger 28:resolve"},
-		{PAGER, "D 6 X 10x R 2 R", "12:resolve 12:trigger 30:resolve"},
-		{SMS, "D 6 X 10x R 80 X 20x", "12:sms 28:sms 110:sms"},
+		{PAGER, "D 6 X 10x R", "14:resolve 14:trigger 28:resolve"},
+		{PAGER, "D 6 X 10x R 2 R", "14:resolve 14:trigger 30:resolve"},
+		{SMS, "D 6 X 10x R 80 X 20x", "14:sms 28:sms 110:sms"},
 	};
 	check_rows(WAKE_MS, rows, ARRAY_LEN(rows));
 }
@@ -305,6 +305,7 @@ static void the_wait_begins_again(void **state UNUSED)
 	check_rows(WAKE_MS, rows, ARRAY_LEN(rows));
 	/* The coordinator was stopped on purpose, and is started shortly before the database. */
 	check_rows(2 * MINUTE_MS, &(struct row){PAGER, "D 10 X 500 30x", ""}, 1);
+	check_rows(2 * MINUTE_MS, &(struct row){PAGER, "D 100 X 100 10x", ""}, 1);
 }
 
 static void other_problems_wake_at_once(void **state UNUSED)
