@@ -275,11 +275,29 @@ static int on_debug(CURL *easy UNUSED, curl_infotype type, char *text, size_t si
 struct dial *dial_start(struct curl_loop *cl, const struct dial_config *config, const char *address,
 	dial_done_fn done, void *arg)
 {
+	return dial_start_at(cl, config, address, NULL, done, arg);
+}
+
+static void connect_to_ip(struct dial *d, const char *ip)
+{
+	char *rule = mem_printf(strchr(ip, ':') ? "::[%s]:" : "::%s:", ip);
+	curl_slist_free_all(d->scratch);
+	d->scratch = curl_slist_append(NULL, rule);
+	ensure(d->scratch);
+	free(rule);
+	curl_easy_setopt(d->easy, CURLOPT_CONNECT_TO, d->scratch);
+}
+
+struct dial *dial_start_at(struct curl_loop *cl, const struct dial_config *config,
+	const char *address, const char *ip, dial_done_fn done, void *arg)
+{
 	struct dial *d = mem_alloc(sizeof *d);
 	*d = (struct dial){.cl = cl, .easy = curl_easy_init(), .done = done, .arg = arg};
 	ensure(d->easy);
 	/* cannot fail, since the schema has checked the address */
 	ensure(dial_set(d->easy, config, address, "/", &d->scratch) == 0);
+	if (ip)
+		connect_to_ip(d, ip);
 	curl_easy_setopt(d->easy, CURLOPT_CONNECT_ONLY, 1L);
 	curl_easy_setopt(d->easy, CURLOPT_FRESH_CONNECT, 1L);
 	curl_easy_setopt(d->easy, CURLOPT_ERRORBUFFER, d->error);

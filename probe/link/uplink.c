@@ -18,6 +18,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "proto/base/text.h"
 #include "proto/link/thin_stream.h"
 
 #include <stdlib.h>
@@ -55,6 +56,10 @@ struct uplink {
 	struct timer timer;
 	struct uplink_turn turn;
 	char *dialled; /* the address of the last attempt, which may have left the list since */
+	/* The address and the IP of the last direct connection. After a failed lookup of that
+	 * address, the next attempt uses the IP, so that an outage of DNS loses no probe. */
+	char *known_address, *known_ip;
+	bool is_unresolved, uses_ip;
 	struct dial *dial;
 	struct relay *relay;
 	struct preface_exchange *introduction; /* valid in PREFACE */
@@ -168,11 +173,21 @@ static void close_connection(struct uplink *u)
 	u->dial = NULL;
 }
 
+static void note_failed_lookup(struct uplink *u)
+{
+	struct dial_facts facts;
+	dial_facts(u->dial, &facts);
+	if (text_same(u->dialled, u->known_address) && !u->uses_ip)
+		u->is_unresolved = facts.code == CURLE_COULDNT_RESOLVE_HOST || !facts.looked_up;
+}
+
 /* Ends everything that is under way. WHY may belong to the dial, so it is logged first. */
 static void give_up(struct uplink *u, enum uplink_end end, const char *why)
 {
 	bool spliced = u->state == SPLICED;
 	bool settled = spliced && clock_now_ms() - u->spliced_at_ms >= SETTLED_MS;
+	if (u->state == DIALLING)
+		note_failed_lookup(u);
 	if (!spliced)
 		log_uplink_failure(u, end, why);
 	change(u, BACK_OFF, why);
@@ -257,13 +272,16 @@ static void on_preface_response(void *arg, const struct preface_answer *answer, 
 		refused(u, answer);
 }
 
-static void report_connected_address(const struct uplink *u)
+static void report_connected_address(struct uplink *u)
 {
 	struct dial_facts facts;
 	struct sockaddr_storage address;
 	dial_facts(u->dial, &facts);
-	if (u->config.connected && !facts.proxy_status &&
-		net_parse_literal(facts.address, &address))
+	if (facts.proxy_status || !net_parse_literal(facts.address, &address))
+		return;
+	mem_set(&u->known_address, u->dialled);
+	mem_set(&u->known_ip, facts.address);
+	if (u->config.connected)
 		u->config.connected(u->config.arg, (const struct sockaddr *)&address);
 }
 
@@ -288,7 +306,11 @@ static void dial_now(struct uplink *u)
 {
 	change(u, DIALLING, "attempt");
 	mem_set(&u->dialled, address(u));
-	u->dial = dial_start(u->cl, u->config.dial, address(u), on_dialled, u);
+	u->uses_ip = u->is_unresolved && text_same(u->dialled, u->known_address);
+	if (u->uses_ip)
+		u->is_unresolved = false;
+	u->dial = dial_start_at(
+		u->cl, u->config.dial, address(u), u->uses_ip ? u->known_ip : NULL, on_dialled, u);
 	timer_set(&u->timer,
 		u->config.dial->coordinator->addresses.n > 1 ? GUARD_SHORT_MS : GUARD_MS);
 }
@@ -315,6 +337,8 @@ void uplink_free(struct uplink *u)
 	timer_clear(&u->timer);
 	for (size_t i = 0; i < UPLINK_ADDRESSES_MAX; i++)
 		free(u->logged[i]);
+	free(u->known_address);
+	free(u->known_ip);
 	free(u->dialled);
 	free(u);
 }

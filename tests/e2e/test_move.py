@@ -8,7 +8,7 @@ import socket
 import threading
 import time
 
-from lab import REGIONS, Coordinator, Lab, check, equal, free_port, read, wait_for, write
+from lab import REGIONS, Coordinator, Lab, check, equal, free_port, read, stays, wait_for, write
 from needs import needs
 from peers import Network, run
 from test_enrolment import create, enrolled, start
@@ -136,7 +136,8 @@ def test_move_local_probe(lab: Lab) -> None:
 
 @needs("netns", seconds=8)
 def test_move_by_dns(lab: Lab) -> None:
-    """When the coordinator's name gets another address, a probe stops trying the old one, which libcurl would keep for a minute."""
+    """When the coordinator's name gets another address, a probe stops trying the old one, which libcurl would keep for a minute.
+    While the name does not resolve, it uses the last address that worked."""
     def point_to(address: str) -> str:
         with open(lab.file("hosts"), "w") as hosts:
             hosts.write(f"127.0.0.1 localhost\n{address} door.example.net\n")
@@ -166,3 +167,9 @@ def test_move_by_dns(lab: Lab) -> None:
     moved = time.monotonic()
     lab.wait_connected(c, probe, timeout=120)
     equal([round(at - moved) for at in attempts if at > moved + 30], [], "attempts at the old address, in seconds after the change")
+
+    write(lab.file("hosts"), "127.0.0.1 localhost\n")
+    stays(lambda: probe.alive(), "the probe, until its cache has expired", 3)
+    c.stop()
+    c.start()
+    wait_for(lambda: c.api.items("/api/v1/probes")[0].get("heard_at"), "the probe, although the name no longer resolves", 30)
