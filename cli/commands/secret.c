@@ -64,7 +64,7 @@ static int command_secret_set(struct cli *cli, const struct args *args)
 			name, value_text(response, "monitors", "?"));
 	return cli_confirm(cli, response,
 		"Secret %s is stored. Monitors and channels refer to it as {secret: %s}.", name,
-		name);
+		value_text(response, "name", name));
 }
 
 static const char *const columns[] = {"NAME", ">MONITORS", "CHANGED", NULL};

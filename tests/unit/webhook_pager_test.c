@@ -129,6 +129,20 @@ static void a_rejected_resolve_does_not_hold_the_trigger_back(void **state)
 	lone_close(&c);
 }
 
+static void an_incident_may_be_closed_in_the_tool(void **state)
+{
+	struct stage *s = *state;
+	struct lone_channel c;
+
+	SCRIPT(s, STATUS(404), STATUS(409), STATUS(401), STATUS(404));
+	lone_open(&c, s, "webhook", PAGER);
+	assert_int_equal(lone_send(&c, "a", ACKNOWLEDGED), DELIVERY_DONE);
+	assert_int_equal(lone_send(&c, "b", CLOSED), DELIVERY_DONE);
+	assert_int_not_equal(lone_send(&c, "c", CLOSED), DELIVERY_DONE);
+	assert_int_not_equal(lone_send(&c, "d", OPENED), DELIVERY_DONE);
+	lone_close(&c);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -139,6 +153,8 @@ int main(void)
 			a_repeated_page_has_two_stable_ids, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			a_rejected_resolve_does_not_hold_the_trigger_back, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			an_incident_may_be_closed_in_the_tool, setup, teardown),
 	};
 	setenv("TZ", "UTC", 1);
 	tzset();

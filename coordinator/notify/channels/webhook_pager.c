@@ -132,6 +132,17 @@ static void classify_preceding(const struct post_response *response, struct deli
 		classify(response, out);
 }
 
+/* Somebody may have closed the incident in the tool. A retry would hold the alert's next page back. */
+static void classify_update(const struct post_response *response, struct delivery_result *out)
+{
+	long status = response->code == CURLE_OK ? response->status : 0;
+
+	if (status == 404 || status == 409 || status == 410)
+		out->outcome = DELIVERY_DONE;
+	else
+		classify(response, out);
+}
+
 /* The default body. A custom one takes the action, the key and the title from it. */
 static json_t *plain_body(const struct webhook_options *options, const struct paging_event *page)
 {
@@ -164,7 +175,9 @@ struct post webhook_pager_request(
 			NULL, options->body ? options->body : plain, &options->headers, facts),
 		.body = options->body ? own_request_body(options->body, &options->headers, facts)
 				      : dump_json(plain, JSON_COMPACT),
-		.classify = page->precedes_trigger ? classify_preceding : classify};
+		.classify = page->precedes_trigger         ? classify_preceding
+			    : page->action == PAGE_TRIGGER ? classify
+							   : classify_update};
 
 	ensure(post.body);
 	facts_free(facts);
