@@ -21,8 +21,8 @@
 #define APPLY_POLL_MS      100
 #define APPLY_MONITORS_MAX 20
 
-/* Whether a probe that takes part has not yet reported on the present settings. The probes in the list LOST (may be NULL)
- * keep their seats, but are not going to. */
+/* Whether a probe that takes part has not yet reported on the present settings. The probes in the
+ * list LOST (may be NULL) keep their seats, but are not going to. */
 static bool expects_votes(const json_t *explanation, const json_t *lost)
 {
 	const json_t *vote;
@@ -174,6 +174,7 @@ struct first_results {
 	json_t *waiting; /* objects with the "id" of a monitor */
 	json_t *lost;    /* the list of those probes */
 	json_t *remedies;
+	bool is_last_poll;
 	/* Prints what EXPLANATION shows, and returns true, unless the monitor needs more time. */
 	bool (*report)(struct first_results *f, const json_t *explanation);
 };
@@ -206,9 +207,10 @@ static void await_results(struct first_results *f, int wait_ms, int poll_ms)
 	if (json_array_size(f->waiting) > 0)
 		(void)!client_request(
 			f->cli->client, "GET", "/api/v1/probes?standing=lost", NULL, &f->lost);
-	while (poll_results(f) && json_array_size(f->waiting) > 0 &&
-		clock_now_ms() + poll_ms < until_ms)
+	while (poll_results(f) && json_array_size(f->waiting) > 0 && !f->is_last_poll) {
 		nanosleep(&(struct timespec){.tv_nsec = poll_ms * 1000000L}, NULL);
+		f->is_last_poll = clock_now_ms() + poll_ms >= until_ms;
+	}
 	json_decref(f->lost);
 }
 
@@ -274,11 +276,27 @@ void first_verdicts_note(struct cli *cli, const json_t *monitors)
 	json_decref(f.waiting);
 }
 
+/* A probe that cannot reach the target loses its seat together with its vote, and the remaining
+ * ones may report only at their next scheduled check. */
+static void warn_of_refusal(struct cli *cli, const json_t *explanation)
+{
+	const json_t *refusal = json_array_get(value_at(explanation, "refusals"), 0);
+
+	if (*value_text(refusal, "remedy", ""))
+		cli_note(cli, "quorate: warning: %s: probe %s %s; %s",
+			value_text(explanation, "monitor.name", "?"),
+			value_text(refusal, "probe", "?"), value_text(refusal, "why", "?"),
+			value_text(refusal, "remedy", ""));
+}
+
 static bool report_decision(struct first_results *f, const json_t *explanation)
 {
 	if (text_same(value_text(explanation, "decision", "undetermined"), "undetermined") &&
-		expects_votes(explanation, f->lost))
+		expects_votes(explanation, f->lost)) {
+		if (f->is_last_poll && !has_vote(explanation, "up"))
+			warn_of_refusal(f->cli, explanation);
 		return false;
+	}
 	warn_of_failure(f, explanation);
 	return true;
 }

@@ -391,8 +391,8 @@ static void convert_fields(
 	free(names);
 }
 
-/* Ends the current monitor, and notes it for routes, pages and windows. Monitors in one domain share
- * the monitor of its registration, which notifies the recipients of all of them. */
+/* Ends the current monitor, and notes it for routes, pages and windows. Monitors in one domain
+ * share the monitor of its registration, which notifies the recipients of all of them. */
 static void end_and_note(struct import *im)
 {
 	json_t *companions = json_incref(im->companions), *one;

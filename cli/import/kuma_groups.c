@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The groups of Uptime Kuma. A group is down while a monitor in it is, and notifies after retries of
- * its own. Here it is only the service of its monitors. */
+/* The groups of Uptime Kuma. A group is down while a monitor in it is, and notifies after retries
+ * of its own. Here it is only the service of its monitors. */
 #include "cli/import/kuma_internal.h"
 
 #include "proto/base/member.h"

@@ -40,7 +40,8 @@ extern const struct import_field kuma_http_fields[], kuma_websocket_fields[], ku
 	kuma_grpc_fields[];
 
 /* ---- kuma_groups.c */
-/* How long the monitor or group SOURCE is pending before it is down; 0: it has no usable retries. */
+/* How long the monitor or group SOURCE is pending before it is down; 0: it has no usable
+ * retries. */
 double kuma_retry_seconds(const json_t *source);
 /* The field parent. */
 void kuma_convert_parent(struct import *im, const char *field, const json_t *value);

@@ -44,7 +44,8 @@ static int read_cron_weekday(const char **at)
 	return read_cron_number(at, 7);
 }
 
-/* Adds the days of FIELD to the keys of DAYS. Returns false if it has more than lists and ranges. */
+/* Adds the days of FIELD to the keys of DAYS. Returns false if it has more than lists and
+ * ranges. */
 static bool add_cron_days(json_t *days, const char *field, bool is_weekday)
 {
 	char number[16];

@@ -19,8 +19,8 @@ struct database_page {
 	struct id incident;  /* zero: the page was not due yet */
 	json_t *progress;    /* of the page, see notify/unqueued.h */
 	int64_t retry_in_ms; /* until its next attempt */
-	bool is_of_start; /* a start has failed, so the time until the next one is no planned stop */
-	json_t *peers;    /* its keys are the addresses of the coordinators */
+	bool is_of_start;    /* a start has failed, so the time until the next one counts */
+	json_t *peers;       /* its keys are the addresses of the coordinators */
 };
 
 /* Fills OUT, and brings its times up to date. Returns false if there is no file. OUT has to be

@@ -214,9 +214,9 @@ static json_t *explain_refusals(const struct verdicts *v, const struct monitor *
 			continue;
 		}
 		if (restriction == RESTRICTION_NONE) {
-			json_t *full = browser_load_explain(v, probe, m);
-			if (full)
-				json_array_append_new(out, full);
+			json_t *other = browser_load_explain(v, probe, m);
+			if (other || (wd && (other = unreachable_explain(wd, probe))))
+				json_array_append_new(out, other);
 			continue;
 		}
 		json_array_append_new(

@@ -435,6 +435,8 @@ bool mass_silence_is_subject(const struct id *subject);
  * and lets them try again later. To be called once a second. */
 void unreachable_update(struct watched_monitor *wd, int64_t now_ms);
 bool unreachable_has(const struct watched_monitor *wd, uint32_t key);
+/* A refusal for the explanation if PROBE has lost its seat in this way; otherwise NULL. */
+json_t *unreachable_explain(const struct watched_monitor *wd, const struct probe *probe);
 
 /* ---- quarantine.c */
 /* All evidence against one probe. */

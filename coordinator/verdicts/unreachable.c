@@ -31,6 +31,25 @@ bool unreachable_has(const struct watched_monitor *wd, uint32_t key)
 	return false;
 }
 
+json_t *unreachable_explain(const struct watched_monitor *wd, const struct probe *probe)
+{
+	bool is_refused = wd->refusal.is_known;
+
+	if (!unreachable_has(wd, probe->key))
+		return NULL;
+	for (int i = 0; i < wd->n_seated; i++)
+		if (wd->seats[i].key == probe->key)
+			return NULL;
+	return json_pack("{s:s, s:s, s:s, s:s}", "probe", probe->name, "region", probe->region,
+		"why",
+		is_refused ? "may not contact the address to which the name resolves"
+			   : "has no route to the name's addresses",
+		"remedy",
+		is_refused
+			? "add the address to the list 'allow' in probe.yml, and reload the probe"
+			: "give the probe's host that address family (IPv4 or IPv6), or choose other regions");
+}
+
 static bool lacks_family(const struct probe *probe, enum address_family family)
 {
 	if (!probe || probe->announced_wall_ms == UNSET)

@@ -48,7 +48,8 @@ typedef void (*dial_done_fn)(void *arg, const char *error);
  * dial_free() itself. */
 struct dial *dial_start(struct curl_loop *cl, const struct dial_config *config, const char *address,
 	dial_done_fn done, void *arg);
-/* The same without resolving the host of ADDRESS, for which it uses the literal IP (may be NULL). */
+/* The same without resolving the host of ADDRESS, for which it uses the literal IP (may be
+ * NULL). */
 struct dial *dial_start_at(struct curl_loop *cl, const struct dial_config *config,
 	const char *address, const char *ip, dial_done_fn done, void *arg);
 void dial_free(struct dial *d); /* closes the connection; accepts NULL */

@@ -207,3 +207,17 @@ def test_warning_for_several(lab: Lab) -> None:
     secret(c, "bot", "12:invented")
     done = lab.cli(c, "channel", "add", "chat", "telegram={secret: bot}", "to=-100123")
     equal((done.returncode, c.api.must("GET", "/api/v1/receivers/default")["channels"][0]["to"]), (0, "-100123"), done.stderr)
+
+
+@needs("peers", seconds=5)
+def test_lost_seat_is_explained(lab: Lab) -> None:
+    """The explanation names the probes that have lost their seats because they may not contact the address of a name."""
+    site = Site(lab)
+    names = Unbound(lab, records={"nas.example.net": "127.0.0.1"}).run()
+    c = lab.coordinator().start()
+    lab.regions(c, ["office", "tokyo"])
+    lab.wait_connected(c, *(lab.probe(c, f"{region}-1", region, name_servers=[names.address], allow=allow).start()
+                            for region, allow in (("office", ["127.0.0.0/8"]), ("tokyo", ["10.0.0.0/8"]))))
+    monitor = lab.monitor(c, "nas", "http", f"http://nas.example.net:{site.port}/")
+    refusals = wait_for(lambda: c.explain(monitor)["refusals"], "the loss of the seat", 30)
+    equal([(one["probe"], "'allow'" in one["remedy"]) for one in refusals], [("tokyo-1", True)], "the refusals")

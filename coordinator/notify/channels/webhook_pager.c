@@ -132,7 +132,8 @@ static void classify_preceding(const struct post_response *response, struct deli
 		classify(response, out);
 }
 
-/* Somebody may have closed the incident in the tool. A retry would hold the alert's next page back. */
+/* Somebody may have closed the incident in the tool. A retry would hold the alert's next page
+ * back. */
 static void classify_update(const struct post_response *response, struct delivery_result *out)
 {
 	long status = response->code == CURLE_OK ? response->status : 0;
