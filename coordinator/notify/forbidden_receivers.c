@@ -10,7 +10,8 @@
 
 struct receiver_review {
 	struct notify *notify;
-	char *origin; /* of the running lookup; NULL: none is running */
+	char *origin;     /* of the running lookup; NULL: none is running */
+	bool is_outdated; /* the policy may have changed since that lookup began */
 };
 
 static void start_lookup(struct receiver_review *r, const char *origin);
@@ -21,7 +22,7 @@ static void lookup_cb(void *arg, const struct receiver_obstacles *found)
 	const char *next = NULL;
 
 	for (struct channel *c = r->notify->channels; c; c = c->next) {
-		if (text_same(c->unreviewed_origin, r->origin)) {
+		if (!r->is_outdated && text_same(c->unreviewed_origin, r->origin)) {
 			c->is_forbidden = found->address[0] || found->port;
 			mem_set(&c->unreviewed_origin, NULL);
 		} else if (c->unreviewed_origin) {
@@ -35,6 +36,7 @@ static void lookup_cb(void *arg, const struct receiver_obstacles *found)
 static void start_lookup(struct receiver_review *r, const char *origin)
 {
 	mem_set(&r->origin, origin);
+	r->is_outdated = false;
 	if (origin)
 		receiver_lookup_start(r->notify, origin, lookup_cb, r);
 }
@@ -59,6 +61,7 @@ void forbidden_receivers_review_all(struct notify *notify)
 		notify->receiver_review = mem_alloc(sizeof(*notify->receiver_review));
 		notify->receiver_review->notify = notify;
 	}
+	notify->receiver_review->is_outdated = true;
 	for (struct channel *c = notify->channels; c; c = c->next)
 		forbidden_receivers_review(c);
 }
