@@ -108,7 +108,7 @@ static void prepare_ntfy(struct settings *s)
 
 	if (strcmp(method, "accessToken") != 0)
 		json_object_del(s->all, "ntfyaccesstoken");
-	if (!url_is_http(server))
+	if (!*server || !url_is_http(server))
 		return;
 	char *url = mem_strndup(server, (size_t)(host - server));
 	if (strcmp(method, "usernamePassword") == 0) {

@@ -93,8 +93,9 @@ static char *days_of_cron(const char *cron, char at[32])
 		if (minute != -1 && hour != -1 && !*minutes && !*hours)
 			every = mem_strdup(json_object_size(days) > 0 ? "" : "day");
 	}
-	json_object_foreach (every ? days : NULL, day, unused)
-		mem_append(&every, "%s%s", *every ? "," : "", day);
+	json_object_foreach (days, day, unused)
+		if (every)
+			mem_append(&every, "%s%s", *every ? "," : "", day);
 	json_decref(days);
 	return every;
 }

@@ -4,6 +4,7 @@
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/registry/customer_routes.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -127,7 +127,7 @@ bool review_url_is_loopback(const char *url)
 {
 	char host[URL_HOST_SIZE];
 
-	url_host(url, host);
+	url_host(url ? url : "", host);
 	return strncmp(host, "127.", 4) == 0 || text_same(host, "::1") ||
 	       text_same(host, "localhost");
 }

@@ -5,6 +5,7 @@
 #include "coordinator/notify/receiver_lookup.h"
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/remedies.h"
+#include "coordinator/registry/customer_routes.h"
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
