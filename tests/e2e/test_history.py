@@ -93,7 +93,7 @@ def test_history_command(lab: Lab) -> None:
     wait_for(lambda: history(c, "shop")["states"][-1]["state"] == "up", "the ledger")
     # Two of the three votes make the monitor "up", so the third region may have no result yet.
     wait_for(lambda: {s["region"] for s in history(c, "shop")["steps"]} == set(REGIONS.values()), "a result of each region")
-    done = lab.cli(c, "history", "shop", "--from", "2h")
+    done = wait_for(lambda: REGIONS["tokyo"] in (one := lab.cli(c, "history", "shop", "--from", "2h")).stdout and one, "the region in steps of minutes")
     check(done.returncode == 0 and all(w in done.stdout for w in ("REGION", "P95", REGIONS["tokyo"], "STATE", "not_watched")), done.stdout + done.stderr)
     equal(json.loads(lab.cli(c, "-o", "json", "history", "shop", "--from", "90d").stdout)["step"], "7d", "the step for 90 days")
     week = ("--from", "2024-01-01T00:00:30Z", "--to", "2024-01-08T00:00:30Z")  # a week until now has one step less at a full minute

@@ -152,7 +152,7 @@ def test_import_verdicts_kuma(lab: Lab) -> None:
     done = run(lab, "quorate", "import", "uptime-kuma", path, "-o", "json")
     first = json.loads(done.stdout)["monitors"][0]
     equal((first["enabled"], first["service"], first["labels"]), (False, "web", {"team": "web"}), "a monitor below a paused group")
-    check("windows are not imported" in done.stderr, "the report names the maintenance")
+    check("covers no monitor that is imported" in " ".join(done.stderr.split()), "the report names the maintenance")
     with open(path, "rb") as file:
         equal((file.read() == before, os.listdir(folder)), (True, ["kuma.db"]), "the database and its folder afterwards")
     with open(path, "wb") as file:

@@ -39,6 +39,15 @@ def through(lab: Lab, start_proxy: Callable[[int, int, str], None], plain: bool 
         equal(response.status, 200, path)
         return response
 
+    def has_certificate() -> bool:
+        """Traefik serves a certificate of its own until it has loaded ours."""
+        try:
+            request("/api/v1/status").read()
+        except ssl.SSLError:
+            return False
+        return True
+
+    wait_for(has_certificate, "the proxy's certificate", asserts=False)
     check(c.status()["started_at"].encode() in request("/api/v1/status").read(), "the coordinator's status")
     stream = request("/api/v1/stream")
     lab.regions(c, ["tokyo"])

@@ -276,7 +276,7 @@ static void test_apply(void **state UNUSED)
 		strstr(client_body(&c), "{\"path\":\"interval\",\"from\":\"1m\",\"to\":\"30s\"}"));
 	assert_non_null(strstr(client_body(&c), "\"path\":\"request.headers.Authorization\","
 						"\"from\":\"[redacted]\",\"to\":\"[redacted]\""));
-	assert_null(strstr(client_body(&c), "other"));
+	assert_null(strstr(client_body(&c), "other\""));
 	assert_null(strstr(client_body(&c), "headers.Accept"));
 	json_decref(out);
 	free(body);
@@ -709,7 +709,7 @@ static void test_a_secret_that_is_used(void **state UNUSED)
 	assert_non_null(strstr(client_body(&c), "did you mean 'acme/token'?"));
 	expect_status(201, ask("POST", "/api/v1/monitors", NAMED("{\"secret\":\"acme/token\"}")));
 	assert_non_null(strstr(client_body(&c), "\"Authorization\":{\"secret\":\"acme/token\"}"));
-	assert_null(strstr(client_body(&c), "warnings"));
+	assert_null(strstr(client_body(&c), "\"path\":\"request."));
 	expect_status(200, ask("GET", "/api/v1/secrets/acme%2Ftoken", NULL));
 	s = answer();
 	assert_int_equal(json_integer_value(json_object_get(s, "monitors")), 1);
@@ -799,6 +799,9 @@ static void test_warning_about_a_schedule_in_utc(void **state UNUSED)
 	}
 }
 
+/* A new monitor also gets a warning about the missing probe, and one about the missing channel. */
+#define WARNINGS_OF_NEW 2
+
 static void test_warnings_about_literals(void **state UNUSED)
 {
 	json_t *m, *warning, *applied;
@@ -807,7 +810,8 @@ static void test_warnings_about_literals(void **state UNUSED)
 	expect_status(201, ask("POST", "/api/v1/monitors", SHOP));
 	m = answer();
 	warning = json_array_get(json_object_get(m, "warnings"), 0);
-	assert_int_equal(json_array_size(json_object_get(m, "warnings")), 1); /* not about Accept */
+	/* not about Accept */
+	assert_int_equal(json_array_size(json_object_get(m, "warnings")), 1 + WARNINGS_OF_NEW);
 	assert_string_equal(text_of(warning, "path"), "request.headers.Authorization");
 	assert_non_null(strstr(text_of(warning, "message"), "{secret: NAME}"));
 	/* what was answered can be sent back, and keeps the literal */
@@ -840,14 +844,14 @@ static void test_questions_about_percentages(void **state UNUSED)
 	expect_status(200, ask("POST", "/api/v1/apply", body));
 	m = answer();
 	warnings = json_object_get(json_array_get(json_object_get(m, "items"), 0), "warnings");
-	assert_int_equal(json_array_size(warnings), 1);
+	assert_int_equal(json_array_size(warnings), 1 + WARNINGS_OF_NEW);
 	assert_string_equal(text_of(json_array_get(warnings, 0), "path"), "expect.loss.warning");
 	assert_string_equal(text_of(json_array_get(warnings, 0), "message"),
 		"0.2 is taken as 0.2 %; was 20 % meant? write 20%, or 0.2% if not");
 	json_decref(m);
 	expect_status(201, ask("POST", "/api/v1/monitors", edge));
 	m = answer();
-	assert_int_equal(json_array_size(json_object_get(m, "warnings")), 1);
+	assert_int_equal(json_array_size(json_object_get(m, "warnings")), 1 + WARNINGS_OF_NEW);
 	json_decref(m);
 }
 

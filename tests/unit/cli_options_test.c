@@ -13,7 +13,7 @@
 #include <ftw.h>
 
 #define ITEM                                                                                       \
-	"\"id\":\"1\",\"name\":\"x\",\"organization\":\"default\",\"type\":\"http\",\"target\":\"http://a.test/\""
+	"\"id\":\"1\",\"kind\":\"create\",\"name\":\"x\",\"organization\":\"default\",\"type\":\"http\",\"target\":\"http://a.test/\""
 #define ACCEPTED                                                                                   \
 	ANSWER("200",                                                                              \
 		"{" ITEM ",\"items\":[{" ITEM                                                      \

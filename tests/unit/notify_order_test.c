@@ -141,8 +141,19 @@ static void open_world(enum receiver_kind kind)
 
 struct row {
 	enum receiver_kind kind;
-	const char *script, *heard;
+	const char *script, *heard; /* "|" separates alternatives */
 };
+
+static bool is_alternative(const char *heard, const char *alternatives)
+{
+	const char *bar = strchr(alternatives, '|');
+
+	if (!bar)
+		return strcmp(heard, alternatives) == 0;
+	return (strlen(heard) == (size_t)(bar - alternatives) &&
+		       strncmp(heard, alternatives, strlen(heard)) == 0) ||
+	       strcmp(heard, bar + 1) == 0;
+}
 
 static void check_rows(const struct row *rows, size_t n)
 {
@@ -151,7 +162,7 @@ static void check_rows(const struct row *rows, size_t n)
 	for (const struct row *r = rows; r < rows + n; r++) {
 		open_world(r->kind);
 		play(r->script);
-		if (strcmp(w.heard, r->heard) != 0) {
+		if (!is_alternative(w.heard, r->heard)) {
 			print_error(
 				"\"%s\": \"%s\" instead of \"%s\"\n", r->script, w.heard, r->heard);
 			failures++;
@@ -198,8 +209,9 @@ static void held_messages_block_no_page_from_memory(void **state UNUSED)
 		/* Only a message that woke delays the next one that does. */
 		{PUSH_WITH_DIGESTS, "D oa1 ma1 10 ob1 mb1 10 oc1 pc1 mc1 10 d", "D oa1 [b1c1] d "},
 		{PUSH_WITH_DIGESTS, "D oa1 pa1 ma1 10 ob1 pb1 mb1 40 F 1 f 20 d", "D pa1 pb1 d "},
+		/* The retries about different monitors have no defined order. */
 		{SMS_WITH_DIGESTS, "F oa1 1 ob1 5 D f oc1 pc1 mc1 20 d",
-			"oa1! ob1! D pc1 d oa1 ob1 "},
+			"oa1! ob1! D pc1 d oa1 ob1 |oa1! ob1! D pc1 d ob1 oa1 "},
 	};
 	check_rows(rows, ARRAY_LEN(rows));
 }

@@ -549,7 +549,9 @@ static void check_refusals(struct own_stage *s, const struct schema *type, json_
 		json_t *changed = json_copy(channel);
 		json_object_set_new(changed, f->name, json_string("plain"));
 		assert_non_null(strstr(problems_of(s, changed).item[0].message,
-			file ? "names a file" : "must be a secret"));
+			file                     ? "names a file"
+			: f->type == FIELD_PAIRS ? "only channels in coordinator.yml"
+						 : "must be a secret"));
 		json_t *redacted = notify_redact_draft(changed);
 		struct problems p = {0};
 		struct channel_conf conf;

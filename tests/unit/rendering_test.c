@@ -153,8 +153,11 @@ static void render_kinds(const struct lone_channel *c, const struct audience *a)
 	}
 }
 
+/* A webhook has a language and an audience only as a pager. */
 static bool has_field(const struct channel_type *type, const char *name)
 {
+	if (type->reach == REACH_PROGRAM && strcmp(type->options->name, "webhook") == 0)
+		return false;
 	for (size_t i = 0; i < type->options->n_fields; i++)
 		if (strcmp(type->options->fields[i].name, name) == 0)
 			return true;
