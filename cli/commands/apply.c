@@ -5,6 +5,7 @@
 #include "cli/commands/apply_legacy.h"
 #include "cli/commands/first_verdict.h"
 #include "cli/commands/receivers.h"
+#include "cli/import/import_internal.h"
 #include "proto/monitor/files.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
@@ -12,6 +13,8 @@
 
 #include <stdlib.h>
 #include <string.h>
+
+#define MUTES_PER_COMMAND 200 /* below ARGS_MAX */
 
 struct counts {
 	int created, updated, unchanged, removed;
@@ -165,6 +168,10 @@ static int print_refusal(struct cli *cli, struct client *client, struct files *f
 		return CLI_FAILED;
 	}
 	json_array_foreach (errors, i, error)
+		if (text_same(value_text(error, "path", NULL), "mute_new"))
+			return cli_fail(cli,
+				"this coordinator is too old for --mute-new; nothing was changed. Upgrade it, or apply without the option");
+	json_array_foreach (errors, i, error)
 		files_complain(
 			files, value_text(error, "path", ""), value_text(error, "message", "?"));
 	files_print_complaints(files, cli->err);
@@ -239,6 +246,52 @@ static void print_notes(struct cli *cli, const json_t *answer, bool dry_run)
 		return;
 	note_new_receivers(cli, value_at(answer, "objects"), "channel");
 	note_new_receivers(cli, value_at(answer, "objects"), "person");
+}
+
+/* Prints the command that removes MUTES from FIRST on. It has to reach the same coordinator. */
+static void print_unmute_command(struct cli *cli, const json_t *mutes, size_t first)
+{
+	static const char *const connection[] = {"url", "key-file", "pin", "ca"};
+
+	fputs("  quorate mute remove", cli->err);
+	for (size_t i = first; i < json_array_size(mutes) && i < first + MUTES_PER_COMMAND; i++)
+		text_printf(cli->err, " %s", value_text(json_array_get(mutes, i), "id", "?"));
+	for (size_t i = 0; i < ARRAY_LEN(connection); i++) {
+		const char *value = args_value(cli->args, connection[i]);
+		char *word = value ? import_shell_word(value) : NULL;
+
+		if (word)
+			text_printf(cli->err, " --%s %s", connection[i], word);
+		free(word);
+	}
+	fputc('\n', cli->err);
+}
+
+static void note_mutes(struct cli *cli, const json_t *mutes, bool dry_run)
+{
+	char until[TEXT_SIZE];
+	const json_t *mute;
+	long long n = 0;
+	size_t i;
+
+	json_array_foreach (mutes, i, mute)
+		n += value_int(mute, "covers", 0);
+	if (n == 0) {
+		cli_note(cli, "No monitor is new, so nothing is muted.");
+		return;
+	}
+	if (dry_run) {
+		cli_note(cli, "%lld new %s would be muted for one hour.", n,
+			n == 1 ? "monitor" : "monitors");
+		return;
+	}
+	fputc('\n', cli->err);
+	cli_note(cli, "%lld new %s muted until %s. Alerts that are still open then are sent.", n,
+		n == 1 ? "monitor is" : "monitors are",
+		text_local(until, value_text(json_array_get(mutes, 0), "to", NULL)));
+	cli_note(cli, "To end the mute earlier:");
+	for (i = 0; i < json_array_size(mutes); i += MUTES_PER_COMMAND)
+		print_unmute_command(cli, mutes, i);
 }
 
 static bool has_new_check(const json_t *item)
@@ -329,6 +382,8 @@ static int send_body(
 		print_notes(cli, answer, dry_run);
 		if (waits && !dry_run)
 			warn_of_first_results(cli, body, answer);
+		if (value_at(answer, "mutes"))
+			note_mutes(cli, value_at(answer, "mutes"), dry_run);
 	} else if (status != -1) {
 		result = print_refusal(cli, client, files, status, answer, partial);
 	}
@@ -351,6 +406,8 @@ static int apply(struct cli *cli, const struct args *args, struct files *files)
 		cli_note(cli, "quorate: warning: no file lists monitors, so none are pruned; "
 			      "'monitors: []' removes those of the source");
 	json_object_set_new(body, "dry_run", json_boolean(args_has(args, "dry-run")));
+	if (args_has(args, "mute-new"))
+		json_object_set_new(body, "mute_new", json_true());
 	if (add_source(cli, args, body) == 0) {
 		client = cli_client(cli);
 		status = client ? send_body(cli, client, files, body) : CLI_FAILED;
@@ -398,6 +455,7 @@ static const struct cli_option apply_options[] = {
 		"a file, or a directory of files; - is standard input; may be repeated"},
 	{"dry-run", 'n', NULL, "show what would change, and change nothing"},
 	{"no-wait", 0, NULL, "do not wait for the first results of monitors"},
+	{"mute-new", 0, NULL, "mute the monitors that this command creates, for one hour"},
 	{"source", 0, "NAME", "the origin of these files, for example the name of a repository"},
 	{"prune", 0, NULL,
 		"remove objects that were applied with this --source and are not in the files any "

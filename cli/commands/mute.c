@@ -6,6 +6,8 @@
 
 #include <stdlib.h>
 
+#define NAMES_SHOWN_MAX 20
+
 static void print_created(struct cli *cli, const json_t *mute)
 {
 	char *scope = cli_coverage_words(mute), until[TEXT_SIZE];
@@ -28,9 +30,38 @@ static int command_mute_add(struct cli *cli, const struct args *args)
 	return cli_add_coverage(cli, "POST /mutes", print_created);
 }
 
+/* A mute that has gone already does not keep the others in effect. */
+static int command_mute_remove(struct cli *cli, const struct args *args)
+{
+	int status = CLI_OK;
+
+	for (int i = 0; i < args->n_operands; i++)
+		if (cli_finish(cli_call(cli, NULL, cli->command->call, args->operand[i])) == CLI_OK)
+			cli_note(cli, "Mute %s is removed.", args->operand[i]);
+		else
+			status = CLI_FAILED;
+	return status;
+}
+
+/* A mute of `apply --mute-new` lists up to 1000 monitors. The caller frees the result. */
+static char *brief_scope(const json_t *mute)
+{
+	json_t *brief = json_deep_copy(mute), *monitors = json_object_get(brief, "monitors");
+	size_t n = json_array_size(monitors);
+	char *scope;
+
+	while (json_array_size(monitors) > NAMES_SHOWN_MAX)
+		json_array_remove(monitors, json_array_size(monitors) - 1);
+	if (n > NAMES_SHOWN_MAX)
+		json_array_append_new(monitors, json_sprintf("and %zu more", n - NAMES_SHOWN_MAX));
+	scope = cli_coverage_words(brief);
+	json_decref(brief);
+	return scope;
+}
+
 static void add_row(struct table *t, const json_t *mute)
 {
-	char *scope = cli_coverage_words(mute);
+	char *scope = brief_scope(mute);
 
 	table_add(t, value_text(mute, "id", NULL));
 	table_add(t, scope);
@@ -61,7 +92,7 @@ const struct command mute_commands[] = {
 	{"mute", "list", .call = "GET /mutes", .columns = columns, .add_row = add_row,
 		.empty = "Nothing is muted: quorate mute add MONITOR --for 2h",
 		.summary = "List the mutes that are in effect"},
-	{"mute", "remove", "ID", 1, 1, .call = "DELETE /mutes/%s", .done = "Mute %s is removed.",
-		.summary = "End a mute early"},
+	{"mute", "remove", "ID...", 1, ARGS_MAX, .call = "DELETE /mutes/%s",
+		.run = command_mute_remove, .summary = "End mutes early"},
 	{0},
 };

@@ -17,6 +17,7 @@
 #include "coordinator/registry/apply.h"
 #include "coordinator/registry/emptied.h"
 #include "coordinator/registry/listings.h"
+#include "coordinator/registry/mutes.h"
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/registry/receivers_people.h"
 #include "proto/base/buf.h"
@@ -70,12 +71,14 @@ struct apply {
 	bool has_lists;         /* it has other lists, which may be empty */
 	enum role rights;       /* of the sender's key */
 	enum phase phase;
-	/* Both are NULL without other lists: a plan alone is not invalidated by changes of other objects. */
+	/* Both are NULL without other lists or mutes: a plan alone is not invalidated by changes of other objects. */
 	struct transaction *transaction;
 	struct applying *objects;
 	char *scope; /* of the sender's key, see registry_sees() */
 	struct plan_source source;
 	bool dry_run, changes;
+	bool mute_new;
+	json_t *mutes; /* those of `mute_new`, once they are staged; else NULL */
 	int replans;
 	json_t *inputs; /* the monitors as the registry takes them */
 	struct problems problems;
@@ -108,7 +111,7 @@ static void read_option(
 		if (!json_is_array(value))
 			problems_add(p, name, "accepted: a list");
 	} else if (strcmp(name, "dry_run") == 0 || strcmp(name, "prune") == 0 ||
-		   strcmp(name, "own_only") == 0) {
+		   strcmp(name, "own_only") == 0 || strcmp(name, "mute_new") == 0) {
 		if (!json_is_boolean(value))
 			problems_add(p, name, "accepted: true or false");
 		else if (*name == 'p')
@@ -127,7 +130,7 @@ static void read_option(
 	} else {
 		problems_add(p, name,
 			"unknown option; accepted: monitors, dry_run, source, prune, prune_max, "
-			"own_only, and the other lists of a file");
+			"own_only, mute_new, and the other lists of a file");
 	}
 }
 
@@ -188,7 +191,9 @@ static void drop_plans(struct apply *a)
 	else if (a->plan)
 		registry_plan_free(a->plan);
 	json_decref(a->browser_load);
+	json_decref(a->mutes);
 	a->browser_load = NULL;
+	a->mutes = NULL;
 	a->emptied = NULL;
 	a->planning = NULL;
 	a->objects = NULL;
@@ -312,11 +317,14 @@ static void end_answer(struct apply *a)
 		warn_of_removed_pages(a);
 	char *objects =
 		a->objects ? dump_json(apply_results(a->objects), JSON_COMPACT) : mem_strdup("[]");
+	char *mutes = a->mutes ? dump_json(a->mutes, JSON_COMPACT) : NULL;
 
 	ensure(objects);
 	a->changes = a->changes || (a->objects && apply_changes_anything(a->objects));
-	if (buf_printf(&a->answer, "],\"objects\":%s}\n", objects) == -1)
+	if (buf_printf(&a->answer, "],\"objects\":%s%s%s}\n", objects, mutes ? ",\"mutes\":" : "",
+		    mutes ? mutes : "") == -1)
 		refuse_size(a);
+	free(mutes);
 	free(objects);
 }
 
@@ -405,7 +413,7 @@ static void begin(struct apply *a)
 	a->phase = PHASE_EARLY;
 	a->shown = 0;
 	a->changes = false;
-	if (!a->has_lists)
+	if (!a->has_lists && !a->mute_new)
 		return;
 	set_author(a);
 	a->transaction = transaction_new(registry, &actor);
@@ -491,6 +499,8 @@ static bool phase_step(struct apply *a)
 	case PHASE_LATE:
 		if (a->objects && apply_step_late(a->objects, a->plan != NULL))
 			return true;
+		if (a->mute_new && a->plan)
+			a->mutes = mutes_stage_for_created(a->transaction, a->plan);
 		if (a->objects)
 			apply_check(a->objects, &a->problems);
 		return false;
@@ -622,6 +632,7 @@ static void handle_apply(struct api_request *r)
 	a->has_lists = has_lists;
 	a->rights = r->key->rights;
 	a->dry_run = json_is_true(json_object_get(r->body, "dry_run"));
+	a->mute_new = json_is_true(json_object_get(r->body, "mute_new"));
 	a->scope = mem_strdup(caller_scope(r));
 	a->source = source;
 	a->source.scope = a->scope;

@@ -74,8 +74,8 @@ const struct staged *staged_in_flight(
 void transaction_restore(struct transaction *t, const struct object_type *type, void *take);
 /* Adds the audit entries for the organizations that T removes to B, which has all other entries. */
 void transaction_audit_last(const struct transaction *t, struct store_batch *b);
-/* After the commit: applies in memory what monitors may refer to; then, after the monitors, the
- * rest, which frees T. */
+/* After the commit: applies in memory what monitors may refer to, and mutes; then, after the
+ * monitors, the rest, which frees T. */
 void transaction_apply_early(struct transaction *t);
 void transaction_apply(struct transaction *t);
 

@@ -6,10 +6,12 @@
 #include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/rand.h"
 
 #define REASON_MAX  500
 #define MUTE_MAX_MS (INT64_C(366) * 86400000)
+#define NEW_MUTE_MS 3600000
 
 #define OF(member) offsetof(struct mute, member)
 // clang-format off
@@ -99,6 +101,63 @@ struct mute *mute_after_move(
 		.created_wall_ms = wall_ms};
 	mute->about.monitors.item[0] = mem_strdup(id_format(&to->id, id));
 	return mute;
+}
+
+/* The ids of the monitors that PLAN creates, by organization. A moved monitor is not new. */
+static json_t *created_ids(const struct plan *plan)
+{
+	json_t *ids = json_object();
+	char id[ID_TEXT_SIZE];
+
+	for (size_t i = 0; i < plan->n; i++) {
+		const struct plan_item *item = &plan->item[i];
+
+		if (item->kind == PLAN_CREATE && id_is_zero(&item->moved_from))
+			json_array_append_new(member_or_add(ids, item->m.organization, json_array),
+				json_string(id_format(&item->m.id, id)));
+	}
+	return ids;
+}
+
+/* Stages a mute for as many of IDS as it can list, beginning at FIRST, and describes it. */
+static json_t *stage_part(struct transaction *t, const char *organization, const json_t *ids,
+	size_t first, int64_t wall_ms)
+{
+	size_t left = json_array_size(ids) - first,
+	       n = left < COVERAGE_NAMES_MAX ? left : COVERAGE_NAMES_MAX;
+	struct mute *mute = object_new(&mute_type);
+	char id[ID_TEXT_SIZE], to[TIME_TEXT_SIZE];
+
+	*mute = (struct mute){.id = id_new(),
+		.about = {.organization = mem_strdup(organization),
+			.monitors = {mem_array(n, sizeof(char *)), n}},
+		.to_wall_ms = wall_ms + NEW_MUTE_MS,
+		.for_ms = UNSET,
+		.reason = mem_strdup("created by apply --mute-new"),
+		.by = mem_strdup(t->name),
+		.by_customer = scope_is_customers(t->scope),
+		.created_wall_ms = wall_ms};
+	for (size_t i = 0; i < n; i++)
+		mute->about.monitors.item[i] =
+			mem_strdup(json_string_value(json_array_get(ids, first + i)));
+	/* The ids need no validation, which would search the whole plan for each of them. */
+	transaction_restore(t, &mute_type, mute);
+	time_format(mute->to_wall_ms, to);
+	return json_pack("{s:s, s:s, s:I, s:s}", "id", id_format(&mute->id, id), "organization",
+		organization, "covers", (json_int_t)n, "to", to);
+}
+
+json_t *mutes_stage_for_created(struct transaction *t, const struct plan *plan)
+{
+	json_t *created = created_ids(plan), *staged = json_array(), *ids;
+	int64_t wall_ms = clock_wall_ms();
+	const char *organization;
+
+	json_object_foreach (created, organization, ids)
+		for (size_t i = 0; i < json_array_size(ids); i += COVERAGE_NAMES_MAX)
+			json_array_append_new(staged, stage_part(t, organization, ids, i, wall_ms));
+	json_decref(created);
+	return staged;
 }
 
 static bool has_ended(struct registry *r UNUSED, const void *mute, int64_t wall_ms)

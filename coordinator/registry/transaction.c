@@ -2,6 +2,7 @@
 /* Stages, validates and commits changes of objects. The rules here hold for every kind. */
 #include "coordinator/registry/leftovers.h"
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/mutes.h"
 #include "coordinator/registry/referrers.h"
 
 #include "proto/base/clock.h"
@@ -419,6 +420,8 @@ void transaction_apply_early(struct transaction *t)
 {
 	for (size_t i = 0; object_types[i] != &monitor_type; i++)
 		apply_type(t, object_types[i], false);
+	/* A large plan takes several turns of the loop, in which its first monitors already run. */
+	apply_type(t, &mute_type, false);
 }
 
 /* In this order, listeners never see a reference to an object that is missing. */

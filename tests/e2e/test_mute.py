@@ -1,10 +1,15 @@
 # SPDX-License-Identifier: MIT
 """A mute stops notifications and nothing else."""
 import json
+import os
+import subprocess
+from datetime import datetime, timedelta
+from typing import Any
 
-from lab import Lab, check, equal, wait_for
+from lab import BUILD, Coordinator, Lab, check, equal, wait_for, write
 from needs import needs
 from peers import Receiver, Site
+from released import Released
 from test_status_pages import V1, headline, page
 
 
@@ -94,3 +99,84 @@ def test_mute_follows_move(lab: Lab) -> None:
     c.start()
     equal([(m["organization"], m["to"], m["reason"]) for m in c.api.items(f"{V1}/mutes") if m["id"] != mute["id"]],
           [("globex", mute["to"], "muted before it was moved")], "the new mute")
+
+
+def apply_muted(lab: Lab, c: Coordinator, monitors: list[dict[str, Any]], *argv: str, status: int = 0) -> str:
+    """Runs apply --mute-new with each half of MONITORS in a file of its own, and returns its standard error."""
+    half = len(monitors) // 2
+    files = [write(lab.file(f"part-{i}.json"), json.dumps({"monitors": part})) for i, part in enumerate((monitors[:half], monitors[half:]))]
+    done = lab.cli(c, "apply", "--no-wait", "--mute-new", *files, *argv, timeout=60)
+    equal(done.returncode, status, f"apply: {done.stderr}")
+    return str(done.stderr)
+
+
+def end_mute(lab: Lab, printed: str, **env: str) -> None:
+    """Pastes the only command of PRINTED into a shell."""
+    [command] = [line for line in printed.splitlines() if line.startswith("  quorate ")]
+    done = subprocess.run(["sh", "-c", command], env={**lab.env, "PATH": f"{BUILD}:{os.environ['PATH']}", **env}, capture_output=True, text=True, timeout=60)
+    equal(done.returncode, 0, f"{command}: {done.stderr}")
+
+
+def job(name: str, **more: Any) -> dict[str, Any]:
+    return {"name": name, "heartbeat": "1d", **more}
+
+
+@needs(seconds=10)
+def test_apply_mutes_new(lab: Lab) -> None:
+    """apply --mute-new mutes only what it creates, for an hour; over kill -9. Its command ends the mute, and the outage is sent then."""
+    receiver = Receiver(lab)
+    c = lab.coordinator(channels=[receiver.channel]).start()
+    lab.wait_settled(c)
+    c.api.must("POST", f"{V1}/monitors", job("old"))
+    c.api.must("POST", f"{V1}/monitors", job("same"))
+    monitors = [job("old", memo="changed"), job("same"), job("new")]
+
+    check("1 new monitor would be muted" in apply_muted(lab, c, monitors, "--dry-run"), "a dry run announces the mute")
+    apply_muted(lab, c, [*monitors, job("orphan", parents=["nobody"])], status=1)
+    equal(c.api.items(f"{V1}/mutes"), [], "the mutes after a dry run and after an error")
+    printed = apply_muted(lab, c, monitors)
+    check("1 new monitor is muted until" in printed, printed)
+    check("nothing is muted" in apply_muted(lab, c, monitors), "the same files again")
+    c.api.must("POST", f"{V1}/monitors", job("later"))
+    c.kill()
+    c.start()
+    [mute] = c.api.items(f"{V1}/mutes")
+    equal((mute["monitors"], datetime.fromisoformat(mute["to"]) - datetime.fromisoformat(mute["created_at"])), (["new"], timedelta(hours=1)), "the mute")
+
+    def opened() -> list[str]:
+        return sorted(m.alert["monitor"]["name"] for m in receiver.messages(type="alert.opened") if m.alert["kind"] == "down")
+
+    for name in ("new", "old", "same", "later"):
+        address = c.api.must("GET", f"{V1}/monitors/{name}/heartbeat")["address"]
+        equal(c.api.get("/" + address.split("/", 3)[3] + "/fail", key=None).status, 200, "the job's report")
+    wait_for(lambda: len(c.alerts(kind="down")) == 4 and len(opened()) >= 3, "the alerts", 60)
+    equal(opened(), ["later", "old", "same"], "the notifications during the mute")
+    end_mute(lab, printed, QUORATE_URL=f"http://127.0.0.1:{c.port}", QUORATE_API_KEY=c.api.key)
+    wait_for(lambda: "new" in opened(), "the notification after the mute", 60)
+
+
+@needs(seconds=10)
+def test_apply_mutes_many(lab: Lab) -> None:
+    """One command ends the mutes of more monitors than a mute can list, in several organizations. It repeats the options of the connection."""
+    c = lab.coordinator().start()
+    equal(lab.cli(c, "org", "add", "acme").returncode, 0, "org add")
+    c.api.must("POST", f"{V1}/monitors", job("old", organization="acme"))
+    key = write(lab.file("the admin's key"), c.api.key)
+    os.chmod(key, 0o600)
+    monitors = [job(f"job-{i}", organization="acme" if i % 2 else "default") for i in range(2003)]
+    printed = apply_muted(lab, c, monitors, "--url", f"http://127.0.0.1:{c.port}", "--key-file", key)
+    check("2003 new monitors are muted until" in printed, printed[-500:])
+    equal(sorted((m["organization"], m["covers"]) for m in c.api.items(f"{V1}/mutes")),
+          [("acme", 1), ("acme", 1000), ("default", 2), ("default", 1000)], "the mutes")
+    check(len(lab.cli(c, "mute", "list").stdout) < 2000, "the list of mutes stays readable")
+    end_mute(lab, printed)
+    equal(c.api.items(f"{V1}/mutes"), [], "the mutes after the command")
+
+
+@needs("released", seconds=3)
+def test_apply_mutes_released(lab: Lab) -> None:
+    """A coordinator that cannot mute new monitors creates none."""
+    c = lab.coordinator()
+    Released("0.9.0").run(c).start(60)
+    check("too old for --mute-new; nothing was changed" in apply_muted(lab, c, [job("a"), job("b")], status=1), "the error")
+    equal(c.api.items(f"{V1}/monitors"), [], "the monitors")

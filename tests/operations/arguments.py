@@ -112,7 +112,7 @@ def files(t: Turn) -> Json:
     return {"source": f"git-{t.organization}", "prune": True, "prune_max": 100, "monitors": [monitors.monitor(t, name, names) for name in names],
             **t.some(0.3, status_pages=[monitors.status_page(t)], objectives=[monitors.objective(t)], channels=[channel],
                      maintenances=[monitors.daily_maintenance(t)]),
-            **t.some(0.1, dry_run=True)}
+            **t.some(0.1, dry_run=True), **t.some(0.1, mute_new=True)}
 
 
 def organization(t: Turn) -> Json:

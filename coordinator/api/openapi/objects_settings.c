@@ -69,7 +69,17 @@ OBJECT(applied_object) = {
 	{"changes", "[change]", "The fields that an update changes."},
 	{"warnings?", "[mistake]", NULL},
 	END};
-OBJECT(applied) = {{"items", "[applied_one]", "The monitors."}, {"objects", "[applied_object]", "All other objects."}, END};
+OBJECT(applied_mute) = {
+	{"id", "id", NULL},
+	{"organization", "text", NULL},
+	{"covers", "count", "The number of its monitors, at most 1000."},
+	{"to", "time", "When it ends."},
+	END};
+OBJECT(applied) = {
+	{"items", "[applied_one]", "The monitors."},
+	{"objects", "[applied_object]", "All other objects."},
+	{"mutes?", "[applied_mute]", "With mute_new: the mutes of the created monitors. A dry run does not store them."},
+	END};
 /* quorate.schema.json describes the items, which differ from the API's objects in what they may
  * leave out. */
 #define FILE_LISTS \
@@ -92,6 +102,7 @@ OBJECT(apply) = {
 	{"prune?", "flag", "Removes the objects of this source that are missing from the lists. Kinds whose list is absent are not pruned."},
 	{"prune_max?", "count", "The maximum number of objects to remove."},
 	{"own_only?", "flag", "Rejects changes to objects of another source, or of none."},
+	{"mute_new?", "flag", "Mutes the monitors that this request creates, from their creation and for one hour."},
 	END};
 OBJECT(audit_entry) = {
 	{"at", "time", NULL},
@@ -172,7 +183,7 @@ OBJECT(channel) = {
 
 const struct object openapi_objects_settings[] = {
 	PART(change), PART(applied_one), PART(list_column), PART(list_item), PART(list_skipped), PART(list_error),
-	PART(schedule), PART(applied_object), PART(omission), PART(mention),
+	PART(schedule), PART(applied_object), PART(applied_mute), PART(omission), PART(mention),
 	{"apply", apply, "Objects to create and to update, as in the files of quorate apply."},
 	{"exported", exported, "All objects other than monitors, as in the files of quorate apply."},
 	{"applied", applied, "The outcome for each object, or what it would be."},
