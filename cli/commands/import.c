@@ -13,9 +13,9 @@
 #include <string.h>
 #include <unistd.h>
 
-/* On a terminal, a list of monitor names is truncated after this many. */
 #define PREFIX_MAX_BYTES 12
-#define NAMES_MAX        10
+/* On a terminal, a list of monitor names is truncated after this many. */
+#define NAMES_MAX 10
 
 /* Closes FILE. Returns CLI_OK, or the exit status after printing an error. */
 static int close_file(struct cli *cli, FILE *file, const char *path)
@@ -60,32 +60,33 @@ static int write_part(struct cli *cli, const struct import *im, const char *path
 	return close_file(cli, out, path);
 }
 
-static int write_monitors(struct cli *cli, const struct import *im, const char *path)
+/* PATHS has one name for each part; NULL: standard output. */
+static int write_monitors(struct cli *cli, const struct import *im, char *const *paths)
 {
 	int status = CLI_OK;
 
-	if (!path && import_parts(im) > 1)
+	if (!paths && import_parts(im) > 1)
 		return cli_usage(cli,
 			"import: %zu files are needed, since 'quorate apply' accepts at most 4 MiB: -o FILE",
 			import_parts(im));
-	if (!path)
+	if (!paths)
 		print_monitors(cli, im, 0);
-	for (size_t i = 0; path && i < import_parts(im) && status == CLI_OK; i++) {
-		char *part = part_path(path, i);
-		status = write_part(cli, im, part, i);
-		free(part);
-	}
+	for (size_t i = 0; paths && i < import_parts(im) && status == CLI_OK; i++)
+		status = write_part(cli, im, paths[i], i);
 	return status;
 }
 
-static int write_report(
-	struct cli *cli, const struct import *im, const char *path, const char *secrets)
+static int write_report(struct cli *cli, const struct import *im, const char *path,
+	const struct import_files *files)
 {
 	FILE *out = path ? fopen(path, "we") : cli->err;
 
 	if (!out)
 		return cli_fail(cli, "cannot write %s: %s", path, strerror(errno));
-	import_print_report(im, out, path ? 0 : NAMES_MAX, secrets);
+	import_print_report(im, out, path ? 0 : NAMES_MAX, files);
+	if (!path && isatty(fileno(out)))
+		fputs("\nThe summary and the commands to run are at the beginning of this report.\n",
+			out);
 	return path ? close_file(cli, out, path) : CLI_OK;
 }
 
@@ -110,12 +111,20 @@ static int write_all(struct cli *cli, const struct import *im, const struct args
 	/* For all other commands -o is the form of the output. */
 	if (monitors && strcmp(monitors, "table") != 0 && cli_set_format(cli, monitors))
 		monitors = NULL;
+	char **paths = monitors ? mem_array(import_parts(im), sizeof(*paths)) : NULL;
+
+	for (size_t i = 0; paths && i < import_parts(im); i++)
+		paths[i] = part_path(monitors, i);
 	if (secrets)
 		status = write_secrets(cli, im, secrets);
 	if (status == CLI_OK)
-		status = write_monitors(cli, im, monitors);
+		status = write_monitors(cli, im, paths);
 	if (status == CLI_OK)
-		status = write_report(cli, im, args_value(args, "report"), secrets);
+		status = write_report(cli, im, args_value(args, "report"),
+			&(struct import_files){.monitors = paths, .secrets = secrets});
+	for (size_t i = 0; paths && i < import_parts(im); i++)
+		free(paths[i]);
+	free(paths);
 	return status;
 }
 

@@ -81,6 +81,8 @@ void import_proxy(struct import *im, const char *field, const char *url)
 			"the target is checked without the proxy; accepted: an HTTP proxy");
 	} else {
 		import_set(im, "request.proxy", json_string(name));
+		import_remark(
+			im, "Some monitors need a proxy in probe.yml; see request.proxy below.");
 		import_report_field(im, IMPORT_APPROXIMATED, field, "request.proxy",
 			"only probes that have this proxy check the monitor. Add to their probe.yml%s: "
 			"proxies: {%s: \"%s\"}",

@@ -33,6 +33,7 @@ void import_begin(struct import *im, const json_t *source, const char *item)
 	free(safe);
 	im->source = source;
 	im->monitor = json_object();
+	im->kind = "monitor";
 	im->n_found++;
 }
 
@@ -223,6 +224,7 @@ static void report_skipped(struct import *im)
 	}
 	im->n_lines = 0;
 	import_report_field(im, IMPORT_IMPOSSIBLE, im->skip_field, NULL, "%s", im->refused);
+	import_lose(im, im->kind, json_string_value(im->item));
 }
 
 /* Whether the paths are equal, or one is inside the other. */
@@ -340,13 +342,13 @@ char *import_unique(json_t *used, const char *text, size_t max_bytes)
 	return name;
 }
 
-/* Gives the monitor a name that no other one has. */
 char *import_prefixed(const struct import *im, const char *name)
 {
 	return im->options.prefix ? mem_printf("%s-%s", im->options.prefix, name)
 				  : mem_strdup(name);
 }
 
+/* Gives the monitor a name that no other one has. */
 static void finalize_name(struct import *im)
 {
 	const char *own = value_text(im->monitor, "name", "");
@@ -473,10 +475,14 @@ static void add_companions(struct import *im, json_t *companions)
 		 * keys, too. */
 		char *key = dump_json(monitor, JSON_INDENT(1));
 		if (!json_object_get(im->external_ids, key)) {
+			size_t before = json_array_size(im->monitors);
+
 			json_object_set_new(im->external_ids, key, json_null());
 			import_begin(im, monitor, value_text(monitor, "name", "?"));
 			json_object_update(im->monitor, monitor);
 			import_end(im);
+			im->n_found--;
+			im->n_companions += json_array_size(im->monitors) - before;
 		}
 		free(key);
 	}

@@ -146,6 +146,7 @@ void import_heartbeat(struct import *im, const char *field, json_t *period)
 		return;
 	}
 	import_set(im, "heartbeat", period);
+	import_remark(im, "Each job must report to a new URL: 'quorate monitor heartbeat NAME'.");
 	import_report_field(im, IMPORT_APPROXIMATED, field, "heartbeat",
 		"the job must report to a new URL, which 'quorate monitor heartbeat NAME' shows. A report may be late by expect.grace");
 }

@@ -42,6 +42,8 @@ struct import *import_new(const char *format, const struct import_options *optio
 		im->objects = json_object();
 		im->object_names = json_object();
 		im->notes = json_object();
+		im->lost = json_object();
+		im->remarks = json_object();
 		im->names = json_object();
 		im->external_ids = json_object();
 		im->secret_of_value = json_object();
@@ -75,6 +77,8 @@ void import_free(struct import *im)
 	json_decref(im->objects);
 	json_decref(im->object_names);
 	json_decref(im->notes);
+	json_decref(im->lost);
+	json_decref(im->remarks);
 	json_decref(im->names);
 	json_decref(im->external_ids);
 	json_decref(im->secret_of_value);

@@ -54,10 +54,14 @@ MUST_CHECK int import_convert(struct import *im, FILE *err);
  * apply` takes each file separately. */
 size_t import_parts(const struct import *im);
 json_t *import_part(const struct import *im, size_t i);
-/* Prints the report. Lists of monitors are truncated after NAMES_MAX names (0: never).
- * SECRETS_FILE is the file that import_print_secrets() wrote, or NULL. */
+/* The files that were written, for the commands in the report. */
+struct import_files {
+	char *const *monitors; /* one for each part; NULL: standard output */
+	const char *secrets;   /* written by import_print_secrets(); may be NULL */
+};
+/* Prints the report. Lists of monitors are truncated after NAMES_MAX names (0: never). */
 void import_print_report(
-	const struct import *im, FILE *out, int names_max, const char *secrets_file);
+	const struct import *im, FILE *out, int names_max, const struct import_files *files);
 /* Prints a shell script that stores all credentials in the coordinator. Only this output
  * contains their values. */
 void import_print_secrets(const struct import *im, FILE *out);

@@ -114,6 +114,8 @@ void import_local_time(const struct import *im, int64_t start_s, struct tm *out)
 int64_t import_time_in_zone(const char *text, const char *zone);
 /* Adds the command for W. */
 void import_window(struct import *im, const struct import_window *w);
+/* Adds as many commands as W needs to cover the monitors that are the keys of NAMES. */
+void import_window_of(struct import *im, struct import_window w, json_t *names);
 /* Days of the week, [Monday, Thursday], as --every takes them. The caller frees them. */
 char *import_weekdays(const json_t *days);
 /* TEXT as one word of a shell. The caller frees it. */
@@ -126,7 +128,30 @@ void import_report_free(struct import_report *r);
 /* Adds that FIELD of the monitor ITEM (a JSON text) became TO (may be NULL). WORDS may be "". */
 void import_report_add(struct import_report *r, enum import_fate fate, const char *field,
 	const char *to, const char *words, json_t *item);
+bool import_report_has(const struct import_report *r, enum import_fate fate);
 void import_report_print(const struct import_report *r, FILE *out, int names_max);
+/* Prints a line such as "shop front, api and 7 more". */
+void import_print_names(const json_t *names, FILE *out, int names_max);
+
+/* ---- summary.c: the first screen of the report */
+/* Counts the object NAME as not imported. KIND is a noun with a regular plural: "trigger". */
+void import_lose(struct import *im, const char *kind, const char *name);
+/* Adds a sentence about a step or a difference that every user must know. Equal ones are printed
+ * once. */
+void import_remark(struct import *im, const char *format, ...) PRINTF_LIKE(2, 3);
+void import_print_summary(const struct import *im, FILE *out, const struct import_files *files);
+/* These print in full what the summary has cut. */
+void import_print_whole_lists(const struct import *im, FILE *out, int names_max);
+void import_print_remaining_commands(const struct import *im, FILE *out);
+
+/* ---- private.c: what a new installation may not contact. Each member is a set of keys. */
+struct import_private {
+	json_t *targets, *receivers; /* hosts */
+	json_t *networks;            /* around the hosts that are addresses */
+	json_t *ports;               /* of receivers */
+};
+void import_private_init(struct import_private *p, const struct import *im);
+void import_private_clear(struct import_private *p);
 
 /* ---- secrets.c */
 struct import_secret {
@@ -157,9 +182,13 @@ struct import {
 	json_t *objects;              /* the other lists of a file, by their names */
 	json_t *object_names;         /* those in use, for each of these lists */
 	const char *advice;           /* paragraphs for the report, each on one line; may be NULL */
-	size_t n_found;
+	size_t n_found;               /* monitors of the input */
+	size_t n_companions;          /* monitors that were added to those */
+	json_t *lost;                 /* the names of what is not imported, by its kind */
+	json_t *remarks;              /* a set of sentences */
 	struct import_report *report;
 	json_t *notes;  /* what an importer remembers from one document to the next */
+	void *context;  /* the same as a struct, which the importer owns */
 	char **command; /* to run after `quorate apply` */
 	size_t n_commands;
 
@@ -178,6 +207,7 @@ struct import {
 	size_t n_lines, lines_room;
 	char *refused; /* why there will be no monitor; NULL: there will be one */
 	char *skip_field;
+	const char *kind; /* for import_lose(), if it is skipped */
 };
 
 /* ---- builder.c */
@@ -284,6 +314,10 @@ json_t *import_secret(struct import *im, const char *what, const char *value);
  * system. SECOND may be "". */
 json_t *import_secret_in_files(
 	struct import *im, const char *what, const char *first, const char *second);
+/* Whether the value is not a variable of the other system, which its files do not have. */
+bool import_secret_is_known(const struct import_secret *s);
+/* Prints the command that prompts for the value. */
+void import_print_secret_command(const struct import_secret *s, FILE *out);
 /* Whether a header, or a parameter IN_URL, is a credential, by its name or its value. A header that
  * is wrongly taken for one does no harm; a parameter would pause its monitor. */
 bool import_is_credential(const char *name, const char *value, bool in_url);

@@ -13,9 +13,8 @@
 #include <string.h>
 #include <strings.h>
 
-#define MANUAL_DAYS       7
-#define NAMES_PER_COMMAND 200 /* the command line accepts 256 words */
-#define CRON_FIELDS       5
+#define MANUAL_DAYS 7
+#define CRON_FIELDS 5
 
 static const char *const weekdays[] = {
 	"sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"};
@@ -139,23 +138,6 @@ static json_t *covered_monitors(const struct import *im)
 	return names;
 }
 
-static void add_window_commands(struct import *im, struct import_window w, json_t *names)
-{
-	size_t left = json_object_size(names);
-	const char *name;
-	json_t *unused;
-
-	w.monitors = json_array();
-	json_object_foreach (names, name, unused) {
-		json_array_append_new(w.monitors, json_string(name));
-		if (--left > 0 && json_array_size(w.monitors) < NAMES_PER_COMMAND)
-			continue;
-		import_window(im, &w);
-		json_array_clear(w.monitors);
-	}
-	json_decref(w.monitors);
-}
-
 /* These return why the current window does not fit, or NULL after adding its commands. */
 
 static const char *add_recurring(struct import *im, struct import_window w, json_t *names)
@@ -172,7 +154,7 @@ static const char *add_recurring(struct import *im, struct import_window w, json
 		return "its schedule does not fit; accepted: one time of day, on days of the week or of the month";
 	w.every = every;
 	w.at = at;
-	add_window_commands(im, w, names);
+	import_window_of(im, w, names);
 	free(every);
 	return NULL;
 }
@@ -195,12 +177,12 @@ static const char *add_scheduled(struct import *im, struct import_window w, json
 		why = add_recurring(im, w, names);
 	} else if (w.start_s > 0 && w.until_s > w.start_s) {
 		w.minutes = (w.until_s - w.start_s) / 60;
-		add_window_commands(im, w, names);
+		import_window_of(im, w, names);
 	} else {
 		why = "it needs a start and an end";
 	}
 	if (!why)
-		import_report_field(im, IMPORT_MAPPED, "maintenance", NULL, "in a command below");
+		import_report_field(im, IMPORT_MAPPED, "maintenance", NULL, "in a command");
 	return why;
 }
 
@@ -217,15 +199,17 @@ static void convert_window(struct import *im)
 	} else if (text_same(member_text(im->source, "strategy"), "manual")) {
 		w.start_s = clock_wall_ms() / 60000 * 60;
 		w.minutes = MANUAL_DAYS * 24 * 60;
-		add_window_commands(im, w, names);
+		import_window_of(im, w, names);
 		import_report_field(im, IMPORT_APPROXIMATED, "maintenance", NULL,
-			"a manual window has no end; its command below ends it %d days after the import",
+			"a manual window has no end; its command ends it %d days after the import",
 			MANUAL_DAYS);
 	} else {
 		why = add_scheduled(im, w, names);
 	}
-	if (why)
+	if (why) {
 		import_report_field(im, IMPORT_IMPOSSIBLE, "maintenance", NULL, "%s", why);
+		import_lose(im, "maintenance window", json_string_value(im->item));
+	}
 	json_decref(names);
 }
 

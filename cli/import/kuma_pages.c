@@ -183,6 +183,7 @@ static void add_page(struct import *im, const json_t *page)
 	if (json_array_size(components) == 0) {
 		import_report_field(im, IMPORT_IMPOSSIBLE, "status page", NULL,
 			"the page is skipped: it shows no imported monitor");
+		import_lose(im, "status page", json_string_value(im->item));
 		json_decref(components);
 		return;
 	}

@@ -32,8 +32,6 @@ static void add_route(struct import *im, const char *name)
 /* Returns the name of the channel, borrowed, or NULL. */
 static json_t *add_channel(struct import *im, const json_t *config)
 {
-	const char *organization = im->options.organization;
-
 	if (json_array_size(json_object_get(im->objects, "channels")) == CHANNELS_MAX) {
 		import_report_field(im, IMPORT_IMPOSSIBLE, "notification", NULL,
 			"at most %d channels are imported", CHANNELS_MAX);
@@ -50,8 +48,6 @@ static json_t *add_channel(struct import *im, const json_t *config)
 	json_object_update_new(channel, keys);
 	import_add_object(im, "channels", channel);
 	add_route(im, name);
-	import_command(im, mem_printf("quorate channel test %s/%s",
-				   organization ? organization : ORGANIZATION_DEFAULT, name));
 	free(name);
 	free(title);
 	return json_object_get(channel, "name");
@@ -80,6 +76,8 @@ static json_t *add_channels(struct import *im, json_t *defaults)
 			json_object_set(channels, value_text(notification, "id", ""), name);
 			if (is_default(notification))
 				json_array_append(defaults, name);
+		} else {
+			import_lose(im, "notification", json_string_value(im->item));
 		}
 		import_end_other(im);
 		json_decref(config);
@@ -154,6 +152,9 @@ static void report_recipients(struct import *im, size_t wanted, size_t routed, b
 	else
 		import_report_field(im, IMPORT_IMPOSSIBLE, "notificationIDList", NULL,
 			"none of its notifications is imported; it takes the default route, if there is one");
+	if (wanted > 0 && routed == 0)
+		import_remark(im,
+			"Monitors whose notifications are all lost take the default route, if there is one.");
 }
 
 /* Where no monitor notifies, the user has only watched the dashboard, and has chosen no silence. */
@@ -241,8 +242,11 @@ void kuma_convert_notifications(struct import *im)
 	if (has_silent)
 		(void)shared_route(im, SILENT_ROUTE,
 			json_pack("{s:{s:s}, s:b}", "labels", "notify", "nobody", "silent", true));
-	if (json_object_size(channels) > 0)
+	if (json_object_size(channels) > 0) {
 		im->advice = advice;
+		import_remark(im,
+			"Channels that you already have get no alerts until a route names them.");
+	}
 	free(default_route);
 	json_decref(defaults);
 	json_decref(channels);

@@ -256,11 +256,13 @@ void mackerel_downtimes(struct import *im, const json_t *root)
 		begin(im, downtime, "downtime");
 		json_t *monitors = imported(im, json_object_get(downtime, "monitorScopes"));
 		const char *why = convert_downtime(im, monitors);
-		if (why)
+		if (why) {
 			import_report_field(
 				im, IMPORT_IMPOSSIBLE, "downtime", NULL, "no window: %s", why);
-		else
+			import_lose(im, "downtime", json_string_value(im->item));
+		} else {
 			import_fields(im, downtime, "", downtime_fields);
+		}
 		json_decref(monitors);
 		import_end_other(im);
 	}

@@ -87,6 +87,14 @@ void import_report_add(struct import_report *r, enum import_fate fate, const cha
 	json_array_append(r->group[at].items, item);
 }
 
+bool import_report_has(const struct import_report *r, enum import_fate fate)
+{
+	for (size_t i = 0; i < r->n; i++)
+		if (r->group[i].fate == fate)
+			return true;
+	return false;
+}
+
 /* ---- printing */
 
 static void print_field(const struct group *g, FILE *out)
@@ -97,13 +105,11 @@ static void print_field(const struct group *g, FILE *out)
 		fprintf(out, " -> %s", g->to);
 }
 
-/* "in: shop front, api and 7 more" */
-static void print_items(const json_t *items, FILE *out, int names_max)
+void import_print_names(const json_t *items, FILE *out, int names_max)
 {
 	size_t n = json_array_size(items), i;
 	size_t shown = names_max > 0 && n > (size_t)names_max ? (size_t)names_max : n;
 
-	fputs("      in: ", out);
 	for (i = 0; i < shown; i++) {
 		fputs(i > 0 ? ", " : "", out);
 		text_print(out, json_string_value(json_array_get(items, i)));
@@ -119,8 +125,8 @@ static void print_difference(const struct group *g, FILE *out, int names_max)
 	print_field(g, out);
 	fputs("\n      ", out);
 	text_print_wrapped(out, g->words, COLUMNS, 6);
-	fputc('\n', out);
-	print_items(g->items, out, names_max);
+	fputs("\n      in: ", out);
+	import_print_names(g->items, out, names_max);
 }
 
 static void print_mapped(const struct group *g, FILE *out)

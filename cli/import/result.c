@@ -117,11 +117,8 @@ static void print_secrets(const struct import *im, FILE *out, const char *secret
 	fputs("\nCredentials are not in the file of monitors. Before 'quorate apply', run:\n", out);
 	if (secrets_file)
 		text_printf(out, "  sh %s\nwhich does this:\n", secrets_file);
-	for (size_t i = 0; i < im->n_secrets; i++) {
-		fprintf(out, "  quorate secret set %-40s # ", im->secret[i].name);
-		text_print(out, im->secret[i].use);
-		fputc('\n', out);
-	}
+	for (size_t i = 0; i < im->n_secrets; i++)
+		import_print_secret_command(&im->secret[i], out);
 }
 
 static void print_advice(const char *advice, FILE *out)
@@ -137,25 +134,18 @@ static void print_advice(const char *advice, FILE *out)
 }
 
 void import_print_report(
-	const struct import *im, FILE *out, int names_max, const char *secrets_file)
+	const struct import *im, FILE *out, int names_max, const struct import_files *files)
 {
-	size_t written = json_array_size(im->monitors);
-
-	fprintf(out, "%s: %zu found, %zu written", im->format->title, im->n_found, written);
-	fprintf(out, written < im->n_found ? ", %zu not possible\n" : "\n", im->n_found - written);
+	import_print_summary(im, out, files);
+	fputs("\n---- Details\n", out);
+	import_print_whole_lists(im, out, names_max);
 	import_report_print(im->report, out, names_max);
 	print_advice(im->advice, out);
-	print_secrets(im, out, secrets_file);
+	print_secrets(im, out, files->secrets);
 	if (im->n_parts > 1)
 		fprintf(out,
 			"\n"
 			"The monitors are in %zu files, because 'quorate apply' accepts at most 4 MiB. Apply one after the other.\n",
 			im->n_parts);
-	if (im->n_commands > 0)
-		fputs("\nAfter 'quorate apply', run:\n", out);
-	for (size_t i = 0; i < im->n_commands; i++) {
-		fputs("  ", out);
-		text_print(out, im->command[i]);
-		fputc('\n', out);
-	}
+	import_print_remaining_commands(im, out);
 }

@@ -188,10 +188,16 @@ json_t *import_secret_in_files(
 
 /* ---- the script */
 
-/* Whether the value was a variable of the other system, which the file does not have. */
-static bool is_unknown(const char *value)
+bool import_secret_is_known(const struct import_secret *s)
 {
-	return strstr(value, "{$") || strstr(value, "${");
+	return s->in_files || s->is_literal || !(strstr(s->value, "{$") || strstr(s->value, "${"));
+}
+
+void import_print_secret_command(const struct import_secret *s, FILE *out)
+{
+	fprintf(out, "  quorate secret set %-40s # ", s->name);
+	text_print(out, s->use);
+	fputs(import_secret_is_known(s) ? "\n" : "; not in the input\n", out);
 }
 
 void import_print_secrets(const struct import *im, FILE *out)
@@ -207,7 +213,7 @@ void import_print_secrets(const struct import *im, FILE *out)
 		/* printf is a part of the shell, so the value is no argument that others can
 		 * see. */
 		char *word = import_shell_word(im->secret[i].value);
-		if (!im->secret[i].is_literal && is_unknown(im->secret[i].value))
+		if (!import_secret_is_known(&im->secret[i]))
 			fprintf(out, "# its value is not in the imported files: ");
 		fprintf(out, "printf '%%s\\n' %s | quorate secret set %s\n", word,
 			im->secret[i].name);

@@ -13,6 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#define NAMES_PER_COMMAND 200 /* the command line accepts 256 words */
+
 char *import_shell_word(const char *text)
 {
 	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
@@ -160,4 +162,21 @@ void import_window(struct import *im, const struct import_window *w)
 	if (w->reason && *w->reason)
 		add_word(&line, "--reason", w->reason);
 	import_command(im, line);
+}
+
+void import_window_of(struct import *im, struct import_window w, json_t *names)
+{
+	size_t left = json_object_size(names);
+	const char *name;
+	json_t *unused;
+
+	w.monitors = json_array();
+	json_object_foreach (names, name, unused) {
+		json_array_append_new(w.monitors, json_string(name));
+		if (--left > 0 && json_array_size(w.monitors) < NAMES_PER_COMMAND)
+			continue;
+		import_window(im, &w);
+		json_array_clear(w.monitors);
+	}
+	json_decref(w.monitors);
 }

@@ -37,7 +37,7 @@ static void import_as(const char *format, const char *text, size_t size, bool al
 
 	ensure(im != NULL);
 	if (import_read_text(im, "fuzz", text, size, out) == 0 && import_convert(im, out) == 0) {
-		import_print_report(im, out, 0, NULL);
+		import_print_report(im, out, 0, &(struct import_files){0});
 		import_print_secrets(im, out);
 		for (size_t i = 0; i < import_parts(im); i++) {
 			json_t *file = import_part(im, i);
