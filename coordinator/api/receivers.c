@@ -15,6 +15,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/consequences.h"
 #include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/label_routes.h"
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/route_reasons.h"
 #include "proto/base/clock.h"
@@ -204,6 +205,7 @@ static void handle_receivers_status(struct api_request *r)
 		json_time(wall_ms), "receivers",
 		person_names_of_channels(r, routing_preview(routing, &alert, wall_ms)));
 
+	json_object_set_new(out, "label_routes", label_routes_find(r->coordinator->registry, rc));
 	routing_free(routing);
 	api_reply_json(r, 200, out);
 }

@@ -150,6 +150,7 @@ OBJECT(receivers_status) = {
 	{"time_zone", "text|null", "Of the organization; null: it has none, and UTC applies."},
 	{"has_routes", "boolean", "false: each of its channels and people gets all its alerts."},
 	{"unused", "[text]", "The names of the people, channels and rotas that no route leads to, and that therefore have no effect."},
+	{"label_routes", "[text]", "The names of the routes that are not silent and select by one label alone, if nothing else selects by that label's name."},
 	{"at", "time", "Now."},
 	{"receivers", "[receiver]", "Who would be notified if a monitor without a service or labels went down now."},
 	END};

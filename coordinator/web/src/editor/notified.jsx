@@ -8,6 +8,7 @@ import { t } from '../i18n.js';
 import { RecipientList } from '../monitor/recipient_list.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { Panel } from '../ui/panel.jsx';
+import { RouteBoxes } from './route_boxes.jsx';
 import { SilenceSwitch, addsSilentRoute, hasLabel } from './silence.jsx';
 import { Warnings } from './yaml.jsx';
 /** @import { Api, EditedMonitor } from '../types' */
@@ -53,6 +54,7 @@ export function Notified(props) {
   const lacksRoute = Boolean(preview && hasLabel(value) && hasLabel(found?.asked.body) && !preview.silent_route);
   return (
     <Panel id="notified" title={t('monitor_recipients')}>
+      <RouteBoxes {...{ value, write, organization }} />
       <div aria-live="polite">
         {error ? <p class="quiet">{t('not_yet')}</p> : preview ? <RecipientList of={preview} /> : <Loading rows={1} />}
         {preview?.silent_route && session.value?.organizations && <p class="quiet">{t('silent_provider')}</p>}

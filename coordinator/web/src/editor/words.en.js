@@ -48,6 +48,9 @@ export default {
   how_retries: 'Takes the place of retries: enter how long they would take.',
   how_retry_interval: 'A failure is confirmed within seconds.',
   how_retry_only: 'All kinds of failure are confirmed in the same way, and “An alert opens after” delays the alerts of all.',
+  route_boxes: 'Notify',
+  route_boxes_hint: 'Each box sets the label of a route. The result is shown below.',
+  route_box_taken: 'The label {name} has another value.',
   silent_switch: 'Notify nobody',
   silent_hint: 'The monitor is still checked, and its alerts are shown.',
   silent_no_route:

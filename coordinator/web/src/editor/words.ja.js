@@ -48,6 +48,9 @@ export default {
   how_retries: '再試行回数の代わりです。再試行にかかる時間を入力します。',
   how_retry_interval: '障害は数秒で確認されます。',
   how_retry_only: 'どの種類の障害も同じ方法で確認され、アラートの遅延もすべてに適用されます。',
+  route_boxes: '通知先',
+  route_boxes_hint: 'チェックすると、そのルートのラベルが付きます。結果は下に表示されます。',
+  route_box_taken: 'ラベル {name} には別の値が設定されています。',
   silent_switch: '誰にも通知しない',
   silent_hint: 'チェックは続き、アラートも表示されます。',
   silent_no_route:

@@ -27,7 +27,7 @@ export const NEW_SELECTOR = { match: 'all' };
 export const isSelector = ({ properties }) => Boolean(properties?.match && properties.monitors?.['x-refers-to']);
 
 /** The form in which the coordinator compares names. @param {string} name */
-const normal = (name) =>
+export const normal = (name) =>
   name
     .normalize()
     .replace(/(?!\u3000)\p{Zs}/gu, ' ')

@@ -57,7 +57,10 @@ export function recipientWords(r, name) {
   return name;
 }
 
-/** The same for a channel as the API names it, with its organization. @param {Receivers} r @param {string} channel */
+/** The first recipients of ROUTE. @param {Receivers} r @param {import('./types').Route} route */
+export const routeRecipients = (r, route) => (route.to ?? []).map((name) => recipientWords(r, name)).join(t('route_separator'));
+
+/** Like recipientWords(), for a channel as the API names it, with its organization. @param {Receivers} r @param {string} channel */
 export const channelWords = (r, channel) =>
   channel.startsWith(`${r.organization}/`) ? recipientWords(r, channel.slice(r.organization.length + 1)) : channel;
 

@@ -20,6 +20,7 @@ import { ChannelEditor } from './channel_editor.jsx';
 import { channelWords, recipientWords } from './contacts.js';
 import { takenNames } from './document.js';
 import { ItemEditor } from './item_editor.jsx';
+import { LabelRoutes, useLabelRoutes } from './label_routes.jsx';
 import { Actions, Create, OrganizationChoice, WithReceivers, editedList, useStatus } from './receivers.jsx';
 import { RotaEditor } from './rota_editor.jsx';
 import { OnCallNow } from './rotas.jsx';
@@ -99,6 +100,8 @@ function Sentences({ receivers, reload, all }) {
       edited={(route) => setEdits((before) => ({ ...before, [name ?? '']: route }))}
     />
   );
+  const isLoaded = Boolean(status || error),
+    lines = useLabelRoutes(receivers.routes, isLoaded ? (status?.label_routes ?? []) : undefined);
   const routes = [...receivers.routes.map((r) => edits[r.name] ?? r), ...(edits[''] ? [edits['']] : [])],
     hasNew = may('editor') && (isAdding || receivers.routes.length === 0),
     Editor = creating && EDITORS[creating.list];
@@ -121,7 +124,8 @@ function Sentences({ receivers, reload, all }) {
       <div class="who-is-notified">
         <div class="stack">
           {status && <Remarks {...{ receivers, status }} />}
-          {receivers.routes.map((r) => card(r.name))}
+          {lines.length > 0 && <LabelRoutes {...{ receivers, edits, card }} routes={lines} />}
+          {isLoaded && receivers.routes.filter((r) => !lines.includes(r)).map((r) => card(r.name))}
           {hasNew && card(null)}
           {takenNames(receivers, 'groups').length > 0 && <Groups {...{ receivers, reload }} />}
         </div>
