@@ -274,6 +274,7 @@ static void note_mutes(struct cli *cli, const json_t *mutes, bool dry_run)
 	long long n = 0;
 	size_t i;
 
+	fflush(cli->out); /* or a pipe that has both streams would end with the plan */
 	json_array_foreach (mutes, i, mute)
 		n += value_int(mute, "covers", 0);
 	if (n == 0) {
