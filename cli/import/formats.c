@@ -2,6 +2,7 @@
 /* The table of formats, and the order in which an import happens. */
 #include "cli/import/import_internal.h"
 
+#include "cli/import/kuma_internal.h"
 #include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -127,6 +128,8 @@ int import_read(struct import *im, const char *path, FILE *err)
 {
 	const char *const *tables = im->options.all ? im->format->all_tables : im->format->tables;
 
+	if (im->format == &import_kuma && kuma_check_file(path, err) == -1)
+		return -1;
 	if (tables && strcmp(path, "-") != 0 && import_is_sqlite(path))
 		return add_document(im, path, import_load_sqlite(path, tables, err), err);
 	return add_document(

@@ -17,6 +17,8 @@
 #include <string.h>
 
 #define SLUG_MAX_BYTES 56
+#define REMIND_MAX_S   (30 * 86400)
+#define TAG_MAX_BYTES  4096 /* more than a label accepts */
 
 double kuma_number(const struct import *im, const char *name)
 {
@@ -133,7 +135,12 @@ static void convert_retries(struct import *im, const char *field, const json_t *
 			"seconds");
 		return;
 	}
-	kuma_set_seconds(im, "alert.after", seconds);
+	kuma_set_seconds(im, "alert.after", fmin(seconds, KUMA_WAIT_MAX_S));
+	if (seconds > KUMA_WAIT_MAX_S) {
+		import_report_field(
+			im, IMPORT_APPROXIMATED, field, "alert.after", "at most 7 days");
+		return;
+	}
 	import_report_field(im, IMPORT_APPROXIMATED, field, "alert.after",
 		"%.0f retries, %.0f s apart: the quorum confirms an outage within seconds, and the "
 		"alert opens when it has lasted as long as the retries",
@@ -142,14 +149,18 @@ static void convert_retries(struct import *im, const char *field, const json_t *
 
 static void convert_resend(struct import *im, const char *field, const json_t *value)
 {
-	double beats = json_number_value(value);
+	double beats = json_number_value(value), seconds = beats * kuma_number(im, "interval");
 
-	if (!(beats > 0) || beats * kuma_number(im, "interval") > 30 * 86400) {
+	if (!(beats > 0)) {
 		import_report_field(im, IMPORT_MAPPED, field, NULL, "0: no reminders");
 		return;
 	}
-	kuma_set_seconds(im, "alert.remind", beats * kuma_number(im, "interval"));
-	import_report_field(im, IMPORT_MAPPED, field, "alert.remind", "%s", "");
+	kuma_set_seconds(im, "alert.remind", fmin(seconds, REMIND_MAX_S));
+	if (seconds > REMIND_MAX_S)
+		import_report_field(
+			im, IMPORT_APPROXIMATED, field, "alert.remind", "at most 30 days");
+	else
+		import_report_field(im, IMPORT_MAPPED, field, "alert.remind", "%s", "");
 }
 
 static void convert_tags(struct import *im, const char *field, const json_t *value)
@@ -160,6 +171,8 @@ static void convert_tags(struct import *im, const char *field, const json_t *val
 	json_array_foreach (value, i, tag) { /* a tag may be there several times */
 		const char *name = value_text(tag, "name", "?"),
 			   *before = json_string_value(json_object_get(labels, name));
+		if (before && strlen(before) > TAG_MAX_BYTES)
+			continue;
 		json_object_set_new(labels, name,
 			json_sprintf("%s%s%s", before ? before : "", before ? ", " : "",
 				value_text(tag, "value", "")));
@@ -200,13 +213,22 @@ static json_t *days_of(const struct import *im, const char *name)
 			     : json_pack("{s:I, s:I}", "warning", first, "critical", last);
 }
 
+/* A user who removes all days from the setting NAME switches its notifications off. */
+static bool has_no_days(const struct import *im, const char *name)
+{
+	const json_t *days = json_object_get(im->notes, name);
+
+	return json_is_array(days) && json_array_size(days) == 0;
+}
+
 void kuma_expiry(struct import *im, const char *field, const json_t *value)
 {
 	json_t *days;
 
 	if (!import_may_use_tls(im))
 		import_report_field(im, IMPORT_MAPPED, field, NULL, "there is no certificate");
-	else if (!json_is_true(value) || kuma_is_set(im, "ignoreTls"))
+	else if (!json_is_true(value) || kuma_is_set(im, "ignoreTls") ||
+		 has_no_days(im, "tlsExpiryNotifyDays"))
 		import_no_certificate_days(im, field);
 	else if ((days = days_of(im, "tlsExpiryNotifyDays")))
 		import_map(im, field, "expect.certificate_days", days);
@@ -214,19 +236,27 @@ void kuma_expiry(struct import *im, const char *field, const json_t *value)
 		import_report_field(im, IMPORT_MAPPED, field, NULL, "the default thresholds apply");
 }
 
+void kuma_no_expiry(struct import *im, const char *field, const json_t *value UNUSED)
+{
+	kuma_expiry(im, field, json_false());
+}
+
 static void convert_domain(struct import *im, const char *field, const json_t *value)
 {
+	bool has_url =
+		import_get(im, "http") || import_get(im, "websocket") || import_get(im, "browser");
 	const char *target = value_text(im->source,
-		import_get(im, "http") || import_get(im, "websocket") ? "url"
-		: import_get(im, "grpc")                              ? "grpcUrl"
-								      : "hostname",
+		has_url                  ? "url"
+		: import_get(im, "grpc") ? "grpcUrl"
+					 : "hostname",
 		"");
 	json_t *days = days_of(im, "domainExpiryNotifyDays");
 
 	if (!days)
 		days = json_pack("{s:i, s:i}", "warning", 21, "critical", 7);
 	/* The form of Uptime Kuma sets this for every monitor, and it skips other domains too. */
-	if (json_is_true(value) && import_has_expiry_date(target) &&
+	if (json_is_true(value) && !has_no_days(im, "domainExpiryNotifyDays") &&
+		import_has_expiry_date(target) &&
 		import_registration(im, target, json_incref(days)))
 		import_report_field(
 			im, IMPORT_MAPPED, field, NULL, "a registration monitor of its own");
@@ -302,7 +332,7 @@ static const struct import_field push_fields[] = {
 	{.name = "interval", .convert = convert_period},
 	{.name = "maxretries", .convert = convert_grace},
 	IMPORT_IGNORED("timeout"),
-	IMPORT_IGNORED("domainExpiryNotification"),
+	KUMA_NO_DOMAIN,
 	{0},
 };
 

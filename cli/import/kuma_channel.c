@@ -20,6 +20,7 @@
 
 #define RECIPIENTS_MAX    50    /* of an email channel */
 #define SETTING_MAX_BYTES 16384 /* more than any key accepts */
+#define NAMES_MAX_BYTES   1024  /* of the settings that the report lists */
 
 /* POSIX extended regular expressions for whole values. */
 #define HOST    "([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+\\])"
@@ -370,7 +371,7 @@ static void report_rest(const struct settings *s, const char *field)
 
 	json_object_foreach (s->rest, name, value)
 		if (!import_is_empty(value) && !json_is_false(value) &&
-			name_index(general, name, -1) == -1)
+			name_index(general, name, -1) == -1 && strlen(names) < NAMES_MAX_BYTES)
 			mem_append(&names, "%s%s", *names ? ", " : "", name);
 	if (*names)
 		import_report_field(s->im, IMPORT_APPROXIMATED, field, NULL,

@@ -93,5 +93,6 @@ static void convert_connection(struct import *im, const char *field, const json_
 const struct import_field kuma_database_fields[] = {
 	{.name = "databaseConnectionString", .convert = convert_connection},
 	IMPORT_ELSEWHERE("databaseQuery"),
+	KUMA_NO_DOMAIN,
 	{0},
 };

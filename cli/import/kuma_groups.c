@@ -8,8 +8,6 @@
 
 #include <math.h>
 
-#define WAIT_MAX_S (7 * 86400)
-
 static const json_t *group_of(const struct import *im, const json_t *source)
 {
 	return kuma_find(im, "groups", json_object_get(source, "parent"));
@@ -32,10 +30,10 @@ double kuma_retry_seconds(const json_t *source)
 	       apart = json_number_value(json_object_get(source, "retryInterval"));
 
 	apart = apart > 0 ? apart : json_number_value(json_object_get(source, "interval"));
-	return retries > 0 && apart > 0 && retries * apart <= WAIT_MAX_S ? retries * apart : 0;
+	return retries > 0 && apart > 0 ? retries * apart : 0;
 }
 
-/* A paused group pauses all monitors below it. */
+/* Uptime Kuma shows all monitors below a paused group as paused, but goes on checking them. */
 void kuma_convert_parent(struct import *im, const char *field, const json_t *value)
 {
 	const json_t *group = kuma_find(im, "groups", value);
@@ -47,6 +45,9 @@ void kuma_convert_parent(struct import *im, const char *field, const json_t *val
 	for (int depth = 0; group && depth < KUMA_GROUP_DEPTH_MAX; depth++) {
 		if (json_is_false(json_object_get(group, "active"))) {
 			import_map(im, field, "enabled", json_false());
+			if (!json_is_false(json_object_get(im->source, "active")))
+				import_report_field(im, IMPORT_APPROXIMATED, field, "enabled",
+					"its group is paused, so it is paused too. Uptime Kuma shows it as paused, but may still check it and notify");
 			return;
 		}
 		group = group_of(im, group);
@@ -75,7 +76,7 @@ void kuma_add_group_retries(struct import *im)
 		/* The retries of a push monitor are its grace period. */
 		double own = kuma_is_type(im, "push") ? 0 : kuma_retry_seconds(im->source);
 
-		kuma_set_seconds(im, "alert.after", fmin(own + added, WAIT_MAX_S));
+		kuma_set_seconds(im, "alert.after", fmin(own + added, KUMA_WAIT_MAX_S));
 		import_report_field(im, IMPORT_APPROXIMATED, "maxretries of its group",
 			"alert.after",
 			"only its group notifies, so the alert also waits for the group's retries");

@@ -6,12 +6,14 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
+#include "quorate/limits.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define REDIRECTS_MAX 20
+#define REDIRECTS_MAX    20
+#define HEADERS_READ_MAX 1000 /* far more than a monitor accepts */
 
 /* ---- the request */
 
@@ -26,7 +28,10 @@ static void convert_headers(struct import *im, const char *field, const json_t *
 	json_t *headers = json_string_value(value) ? json_loads(json_string_value(value), 0, NULL)
 						   : json_incref((json_t *)(uintptr_t)value);
 
-	if (headers || import_is_empty(value))
+	if (json_object_size(headers) > HEADERS_READ_MAX)
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"accepted: at most %d headers", HEADERS_MAX);
+	else if (headers || import_is_empty(value))
 		import_headers(im, field, headers);
 	else
 		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a JSON object");
@@ -36,12 +41,13 @@ static void convert_headers(struct import *im, const char *field, const json_t *
 static void convert_body(struct import *im, const char *field, const json_t *value)
 {
 	const char *encoding = value_text(im->source, "httpBodyEncoding", "json");
+	const char *body = json_string_value(value);
 
-	if (import_is_empty(value) || !json_is_string(value)) {
+	if (!body || !body[strspn(body, " \t\r\n")]) {
 		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 		return;
 	}
-	import_body(im, field, json_string_value(value));
+	import_body(im, field, body);
 	import_default_header(im, "httpBodyEncoding", "Content-Type",
 		strcmp(encoding, "form") == 0  ? "application/x-www-form-urlencoded"
 		: strcmp(encoding, "xml") == 0 ? "text/xml; charset=utf-8"
@@ -305,6 +311,6 @@ const struct import_field kuma_websocket_fields[] = {
 		.note = "the handshake is evaluated, and not the code with which the server closes"},
 	LOGIN_FIELDS,
 	{.name = "ignoreTls", .convert = import_insecure},
-	{.name = "expiryNotification", .convert = kuma_expiry},
+	{.name = "expiryNotification", .convert = kuma_no_expiry},
 	{0},
 };

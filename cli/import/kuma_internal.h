@@ -8,6 +8,16 @@
 #define KUMA_PREFIX          "kuma" /* of the names of channels, routes, pages and their secrets */
 #define KUMA_GROUP_DEPTH_MAX 32     /* groups in a damaged file may contain each other */
 
+#define KUMA_WAIT_MAX_S (7 * 86400) /* of alert.after */
+
+/* The row of a type for which Uptime Kuma ignores this field, although its form stores it. */
+#define KUMA_NO_DOMAIN IMPORT_IGNORED("domainExpiryNotification")
+
+/* ---- kuma_file.c */
+/* Prints to ERR what to do if the file PATH may be incomplete, or belongs to an Uptime Kuma on
+ * MariaDB. Returns -1 if it cannot be imported, else 0. */
+int kuma_check_file(const char *path, FILE *err);
+
 /* ---- kuma_read.c */
 extern const char *const kuma_tables[], *const kuma_all_tables[];
 /* A backup or a database in one form, that of a backup: monitorList is a list, and numbers and
@@ -33,6 +43,8 @@ char *kuma_name(struct import *im, const char *list, const char *text, const cha
 void kuma_set_seconds(struct import *im, const char *path, double seconds);
 /* The field expiryNotification. */
 void kuma_expiry(struct import *im, const char *field, const json_t *value);
+/* The same for a type whose certificate Uptime Kuma does not watch. */
+void kuma_no_expiry(struct import *im, const char *field, const json_t *value);
 
 /* ---- kuma_http.c and kuma_net.c: the fields of each type, besides those of all types */
 extern const struct import_field kuma_http_fields[], kuma_websocket_fields[], kuma_ping_fields[],
@@ -40,8 +52,8 @@ extern const struct import_field kuma_http_fields[], kuma_websocket_fields[], ku
 	kuma_grpc_fields[];
 
 /* ---- kuma_groups.c */
-/* How long the monitor or group SOURCE is pending before it is down; 0: it has no usable
- * retries. */
+/* How long the monitor or group SOURCE is pending before it is down; 0: it has no
+ * retries. The result may exceed KUMA_WAIT_MAX_S. */
 double kuma_retry_seconds(const json_t *source);
 /* The field parent. */
 void kuma_convert_parent(struct import *im, const char *field, const json_t *value);

@@ -142,15 +142,22 @@ static json_t *covered_monitors(const struct import *im)
 
 static const char *add_recurring(struct import *im, struct import_window w, json_t *names)
 {
-	char at[32], *every;
+	const char *cron = value_text(im->source, "cron", ""),
+		   *start = value_text(im->source, "start_time", "");
+	bool is_interval = text_same(member_text(im->source, "strategy"), "recurring-interval");
+	char at[32], daily[32], *every;
 
-	if (text_same(member_text(im->source, "strategy"), "recurring-interval") &&
-		value_int(im->source, "interval_day", 1) != 1)
+	if (is_interval && value_int(im->source, "interval_day", 1) != 1)
 		return "a window cannot recur every few days; accepted: days of the week or of the month";
 	w.minutes = value_int(im->source, "duration", 0) / 60;
 	if (w.minutes <= 0)
 		return "it has no duration";
-	if (!(every = days_of_cron(value_text(im->source, "cron", ""), at)))
+	/* Each version of Uptime Kuma has another expression for these, and keeps the stored one. */
+	if (is_interval && strlen(start) >= strlen("HH:MM")) {
+		snprintf(daily, sizeof(daily), "%.2s %.2s * * *", start + strlen("HH:"), start);
+		cron = daily;
+	}
+	if (!(every = days_of_cron(cron, at)))
 		return "its schedule does not fit; accepted: one time of day, on days of the week or of the month";
 	w.every = every;
 	w.at = at;

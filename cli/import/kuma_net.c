@@ -4,6 +4,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/limits.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -46,8 +47,9 @@ static void set_starttls(struct import *im, const char *field)
 
 static void convert_port_security(struct import *im, const char *field, const json_t *value)
 {
-	const char *security =
-		kuma_is_set(im, "expiryNotification") ? value_text(value, "", "") : "";
+	/* A port that is expected to be closed has no handshake. */
+	bool uses_tls = kuma_is_set(im, "expiryNotification") && !kuma_is_set(im, "upsideDown");
+	const char *security = uses_tls ? value_text(value, "", "") : "";
 
 	if (strcmp(security, "secure") == 0)
 		import_map(im, field, "request.tls", json_true());
@@ -141,7 +143,8 @@ static char *regex_of(const json_t *group, bool is_name)
 			    : NULL;
 		free(one);
 		free(out);
-		if (!(out = joined))
+		/* No monitor can have a longer one, so the rest need not be copied. */
+		if (!(out = joined) || strlen(out) > MONITOR_MAX_BYTES)
 			break;
 	}
 	return out;
@@ -241,7 +244,7 @@ const struct import_field kuma_smtp_fields[] = {
 	{.name = "hostname", .convert = convert_smtp_host},
 	IMPORT_ELSEWHERE("port"),
 	IMPORT_ELSEWHERE("smtpSecurity"),
-	{.name = "expiryNotification", .convert = kuma_expiry},
+	{.name = "expiryNotification", .convert = kuma_no_expiry},
 	{0},
 };
 
@@ -251,6 +254,7 @@ const struct import_field kuma_ntp_fields[] = {
 	{.name = "ntpTimeOffsetThreshold", .to = "expect.clock_offset", .as = AS_MS},
 	{.name = "ntpStratumThreshold", .fate = IMPORT_IMPOSSIBLE, .note = NO_THRESHOLD},
 	{.name = "ntpRootDispersionThreshold", .fate = IMPORT_IMPOSSIBLE, .note = NO_THRESHOLD},
+	KUMA_NO_DOMAIN,
 	{0},
 };
 

@@ -151,6 +151,14 @@ static void report_rows(struct import *im, const json_t *page, const char *table
 	json_decref(rows);
 }
 
+/* Uptime Kuma stores its own icon and an empty style sheet for a page that has none. */
+static bool is_default(const json_t *value)
+{
+	const char *text = json_string_value(value);
+
+	return text_same(text, "/icon.svg") || text_same(text, "body {\n  \n}\n");
+}
+
 static void report_rest(struct import *im, const json_t *page)
 {
 	static const char *const columns[] = {"description", "icon", "footer_text", "custom_css",
@@ -166,7 +174,7 @@ static void report_rest(struct import *im, const json_t *page)
 	for (size_t i = 0; i < ARRAY_LEN(columns); i++) {
 		const json_t *value = json_object_get(page, columns[i]);
 
-		if (!import_is_empty(value) && import_flag(value) != 0)
+		if (!import_is_empty(value) && import_flag(value) != 0 && !is_default(value))
 			import_report_field(im, IMPORT_IMPOSSIBLE, columns[i], NULL,
 				"this setting of a status page is not imported");
 	}

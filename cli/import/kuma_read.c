@@ -9,8 +9,11 @@
 #include "proto/base/text.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+
+#define NAME_READ_MAX_BYTES 4096 /* far more than the forms of Uptime Kuma accept */
 
 #define TABLES                                                                                     \
 	"monitor", "tag", "monitor_tag", "monitor_notification", "notification", "proxy",          \
@@ -163,6 +166,26 @@ static void add_settings(json_t *backup, const json_t *tables)
 	}
 }
 
+/* Names are searched for credentials wherever they are quoted, which is slow for megabytes. */
+static void shorten_names(const json_t *rows)
+{
+	static const char *const columns[] = {"name", "title"};
+	json_t *row;
+	size_t i;
+
+	json_array_foreach (rows, i, row)
+		for (size_t k = 0; k < ARRAY_LEN(columns); k++) {
+			if (json_string_length(json_object_get(row, columns[k])) <=
+				NAME_READ_MAX_BYTES)
+				continue;
+			char *name =
+				import_line(value_text(row, columns[k], ""), NAME_READ_MAX_BYTES);
+
+			json_object_set_new(row, columns[k], json_string(name));
+			free(name);
+		}
+}
+
 json_t *kuma_backup(const json_t *root)
 {
 	const json_t *tables = json_object_get(root, "sqlite");
@@ -181,6 +204,9 @@ json_t *kuma_backup(const json_t *root)
 		json_array_append_new(list, monitor_of(one));
 	json_object_foreach (given, id, one) /* monitorList may also be an object, keyed by id */
 		json_array_append_new(list, monitor_of(one));
+	json_object_foreach ((json_t *)(uintptr_t)(tables ? tables : root), id, one)
+		shorten_names(one);
+	shorten_names(list);
 	if (tables) {
 		join(tables, list);
 		add_settings(backup, tables);

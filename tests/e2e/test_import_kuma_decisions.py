@@ -15,7 +15,7 @@ Row = dict[str, Any]
 MONITOR: Row = {"name": "", "type": "http", "url": "https://www.example.com/", "interval": 60, "retry_interval": 60, "maxretries": 0, "parent": None,
                 "domain_expiry_notification": 0}
 WINDOW: Row = {"title": "", "active": 1, "strategy": "cron", "start_date": None, "end_date": None, "interval_day": 1, "cron": None,
-               "timezone": "SAME_AS_SERVER", "duration": 3600}
+               "start_time": None, "timezone": "SAME_AS_SERVER", "duration": 3600}
 CHAT: Row = {"type": "slack", "slackwebhookURL": "https://127.0.0.1/chat"}
 YEAR = datetime.datetime.now(datetime.UTC).year + 1
 
@@ -47,6 +47,8 @@ def convert(lab: Lab, c: Coordinator, monitors: list[Row], notifications: list[R
 BERLIN = {"zone": "Europe/Berlin", "at": "02:00", "for": "1h"}
 WINDOWS: list[tuple[Row, Row | str]] = [
     ({"strategy": "recurring-interval", "cron": "0 2  * * *", "of": [2]}, {**BERLIN, "every": ["day"], "covered": ["default/inner", "default/nested"]}),
+    *(({"strategy": "recurring-interval", "cron": cron, "start_time": "02:00"}, {**BERLIN, "every": ["day"]})
+      for cron in ("0 2 */1 * *", "* * * * *")),  # as version 1 and the betas of version 2 wrote it
     ({"strategy": "recurring-weekday", "cron": "0 2 * * 0,3"}, {**BERLIN, "every": ["sunday", "wednesday"], "covered": ["default/shop"]}),
     ({"strategy": "recurring-day-of-month", "cron": "0 2 1,15,L * *"}, {**BERLIN, "every": ["1", "15", "last"]}),
     ({"cron": "30 23 * * MON-wed", "timezone": "Asia/Tokyo"}, {"every": ["monday", "tuesday", "wednesday"], "at": "23:30", "zone": "Asia/Tokyo"}),

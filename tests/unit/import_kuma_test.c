@@ -154,10 +154,75 @@ static void databases_become_port_checks(void **state UNUSED)
 	}
 }
 
+#define ONE(fields) "{\"id\": 2, \"name\": \"a\", \"interval\": 60, " fields "}"
+#define SITE(more)  ONE("\"type\": \"http\", \"url\": \"https://www.example.com/\", " more)
+#define STALE_HOST  "\"hostname\": \"example.net\", \"domainExpiryNotification\": true"
+
+/* The form of Uptime Kuma keeps the values of the fields that it hides after a change of type. */
+static void values_of_the_form_keep_their_meaning(void **state UNUSED)
+{
+	// clang-format off
+	static const struct {
+		const char *settings, *monitors;
+		const char *has, *lacks, *report; /* in the file, not in the file, in the report */
+	} rows[] = {
+		{"", ONE("\"type\": \"port\", \"hostname\": \"a\", \"port\": 443, \"upsideDown\": true, \"smtpSecurity\": \"secure\", \"expiryNotification\": true"),
+			"port: closed", "tls", NULL},
+		{"", ONE("\"type\": \"real-browser\", \"url\": \"https://www.example.com/\", " STALE_HOST),
+			"registration: example.com", "example.net", NULL},
+		{"", ONE("\"type\": \"redis\", \"databaseConnectionString\": \"redis://db\", " STALE_HOST), "db:6379", "registration", NULL},
+		{"", ONE("\"type\": \"ntp\", " STALE_HOST), "example.net:123", "registration", NULL},
+		{"", ONE("\"type\": \"smtp\", \"hostname\": \"a\", \"smtpSecurity\": \"secure\", \"expiryNotification\": true"),
+			"certificate_days: {}", NULL, NULL},
+		{"", ONE("\"type\": \"websocket-upgrade\", \"url\": \"wss://a/\", \"expiryNotification\": true"), "certificate_days: {}", NULL, NULL},
+		{"\"tlsExpiryNotifyDays\": [], ", SITE("\"expiryNotification\": true"), "certificate_days: {}", NULL, NULL},
+		{"\"domainExpiryNotifyDays\": [], ", SITE("\"domainExpiryNotification\": true"), NULL, "registration", NULL},
+		{"", SITE("\"maxretries\": 99999, \"retryInterval\": 60"), "after: 7d", NULL, "at most 7 days"},
+		{"", SITE("\"resendInterval\": 99999"), "remind: 30d", NULL, "at most 30 days"},
+		{"", SITE("\"method\": \"POST\", \"body\": \" \\n\", \"httpBodyEncoding\": \"xml\""), NULL, "body", NULL},
+		{"", "{\"id\": 1, \"name\": \"old\", \"type\": \"group\", \"active\": false}, " SITE("\"active\": true, \"parent\": 1"),
+			"enabled: false", NULL, "its group is paused"},
+	};
+	// clang-format on
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		char *text =
+			mem_printf("{%s\"monitorList\": [%s]}", rows[i].settings, rows[i].monitors);
+		struct ran r = import_text("uptime-kuma", text);
+
+		if ((rows[i].has && !strstr(r.out, rows[i].has)) ||
+			(rows[i].lacks && strstr(r.out, rows[i].lacks)) ||
+			(rows[i].report && !strstr(r.err, rows[i].report)))
+			fail_msg("row %zu:\n%s%s", i, r.out, r.err);
+		assert_applies(r.out);
+		ran_free(&r);
+		free(text);
+	}
+}
+
+static void files_of_mariadb_get_advice(void **state UNUSED)
+{
+	static const char *const files[] = {"", "{\"type\": \"embedded-mariadb\"}",
+		"{\"type\": \"mariadb\", \"hostname\": \"db\", \"password\": \"hidden\"}",
+		"-- MySQL dump 10.13\nCREATE TABLE `monitor` (\n",
+		"/*M!999999\\- enable the sandbox mode */\n-- MariaDB dump 10.19\n"};
+
+	for (size_t i = 0; i < ARRAY_LEN(files); i++) {
+		struct ran r = import_text("uptime-kuma", files[i]);
+
+		assert_int_equal(r.status, CLI_USAGE);
+		assert_contains(r.err, "copy its tables into an SQLite file");
+		assert_null(strstr(r.err, "hidden"));
+		ran_free(&r);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(monitors_keep_their_meaning),
-		cmocka_unit_test(databases_become_port_checks)};
+		cmocka_unit_test(databases_become_port_checks),
+		cmocka_unit_test(values_of_the_form_keep_their_meaning),
+		cmocka_unit_test(files_of_mariadb_get_advice)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
