@@ -152,7 +152,7 @@ static const char *add_recurring(struct import *im, struct import_window w, json
 	w.minutes = value_int(im->source, "duration", 0) / 60;
 	if (w.minutes <= 0)
 		return "it has no duration";
-	/* Each version of Uptime Kuma has another expression for these, and keeps the stored one. */
+	/* The stored expression differs between the versions of Uptime Kuma. */
 	if (is_interval && strlen(start) >= strlen("HH:MM")) {
 		snprintf(daily, sizeof(daily), "%.2s %.2s * * *", start + strlen("HH:"), start);
 		cron = daily;
