@@ -5,7 +5,6 @@
 #include "cli/commands/apply_legacy.h"
 #include "cli/commands/first_verdict.h"
 #include "cli/commands/receivers.h"
-#include "cli/import/import_internal.h"
 #include "proto/monitor/files.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
@@ -248,6 +247,16 @@ static void print_notes(struct cli *cli, const json_t *answer, bool dry_run)
 	note_new_receivers(cli, value_at(answer, "objects"), "person");
 }
 
+static void print_quoted_option(FILE *out, const char *name, const char *value)
+{
+	const char *quote;
+
+	fprintf(out, " --%s '", name);
+	for (; (quote = strchr(value, '\'')); value = quote + 1)
+		text_printf(out, "%.*s'\\''", (int)(quote - value), value);
+	text_printf(out, "%s'", value);
+}
+
 /* Prints the command that removes MUTES from FIRST on. It has to reach the same coordinator. */
 static void print_unmute_command(struct cli *cli, const json_t *mutes, size_t first)
 {
@@ -258,11 +267,9 @@ static void print_unmute_command(struct cli *cli, const json_t *mutes, size_t fi
 		text_printf(cli->err, " %s", value_text(json_array_get(mutes, i), "id", "?"));
 	for (size_t i = 0; i < ARRAY_LEN(connection); i++) {
 		const char *value = args_value(cli->args, connection[i]);
-		char *word = value ? import_shell_word(value) : NULL;
 
-		if (word)
-			text_printf(cli->err, " --%s %s", connection[i], word);
-		free(word);
+		if (value)
+			print_quoted_option(cli->err, connection[i], value);
 	}
 	fputc('\n', cli->err);
 }

@@ -28,9 +28,9 @@ const struct mute *registry_mute_of(struct registry *r, const struct monitor *m,
  * registered yet. NULL: none is needed. */
 struct mute *mute_after_move(
 	struct registry *r, const struct monitor *from, const struct monitor *to);
-/* Stages in T a mute of one hour for the monitors that PLAN creates: one for each organization and
- * COVERAGE_NAMES_MAX monitors. Returns [{"id", "organization", "covers", "to"}], a new reference. */
 struct transaction;
+/* Stages in T a mute of one hour for the monitors that PLAN creates: one for each organization and
+ * COVERAGE_NAMES_MAX monitors. Returns a new list of {"id", "organization", "covers", "to"}. */
 json_t *mutes_stage_for_created(struct transaction *t, const struct plan *plan);
 /* To be called about once a second: deletes the mutes that have ended by the retention clock. */
 void registry_expire_mutes(struct registry *r);

@@ -171,6 +171,9 @@ def test_apply_mutes_many(lab: Lab) -> None:
     check(len(lab.cli(c, "mute", "list").stdout) < 2000, "the list of mutes stays readable")
     end_mute(lab, printed)
     equal(c.api.items(f"{V1}/mutes"), [], "the mutes after the command")
+    both = subprocess.run([f"{BUILD}/quorate", "apply", "--mute-new", "-", "--url", f"http://127.0.0.1:{c.port}", "--key-file", key], env=lab.env, text=True,
+                          input=json.dumps({"monitors": [job("last")]}), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=60).stdout
+    check(both.splitlines()[-1].startswith("  quorate mute remove "), f"the command comes last in a pipe: {both}")
 
 
 @needs("released", seconds=3)
