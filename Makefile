@@ -100,7 +100,7 @@ help:
 
 # ---- dependencies: build/deps/NAME exists once PACKAGES_NAME were found, and build/deps/peers-SET once tests/systems/peers.sh has fetched SET
 .PRECIOUS: build/deps/%
-$(addprefix build/deps/peers-,basic more monitoring exporter quic apache acme servers logins pgbouncer victoria registry bench counted): build/deps/peers-%: tests/systems/peers.sh | build/deps/demo
+$(addprefix build/deps/peers-,basic more monitoring exporter quic apache acme servers logins pgbouncer victoria zabbix registry bench counted): build/deps/peers-%: tests/systems/peers.sh | build/deps/demo
 	$(Q)sh tests/systems/peers.sh $* && touch $@
 build/deps/%: packaging/deps.sh $(filter-out $(BUILD)/%,$(MAKEFILE_LIST))
 	$(if $(PACKAGES_$*),,$(error no list PACKAGES_$*))

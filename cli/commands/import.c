@@ -5,6 +5,8 @@
 #include "proto/base/nearest.h"
 #include "cli/import/import.h"
 #include "proto/base/mem.h"
+#include "proto/base/secret.h"
+#include "proto/base/url.h"
 #include "proto/monitor/monitor.h"
 
 #include <errno.h>
@@ -15,7 +17,8 @@
 
 #define PREFIX_MAX_BYTES 12
 /* On a terminal, a list of monitor names is truncated after this many. */
-#define NAMES_MAX 10
+#define NAMES_MAX  10
+#define TOKEN_SIZE 1024
 
 /* Closes FILE. Returns CLI_OK, or the exit status after printing an error. */
 static int close_file(struct cli *cli, FILE *file, const char *path)
@@ -146,6 +149,44 @@ static bool is_prefix(const char *text)
 	return n > 0 && n <= PREFIX_MAX_BYTES && !text[n];
 }
 
+static int read_files(struct cli *cli, struct import *im, const struct args *args)
+{
+	if (args_has(args, "group") || args_has(args, "token-file"))
+		return cli_usage(cli,
+			"import: --group and --token-file are not for files; accepted: quorate import zabbix https://HOST/");
+	for (int i = 1; i < args->n_operands; i++)
+		if (import_read(im, args->operand[i], cli->err) == -1)
+			return CLI_USAGE;
+	return CLI_OK;
+}
+
+static int read_server(struct cli *cli, struct import *im, const struct args *args)
+{
+	const char *path = args_value(args, "token-file"), *group;
+	char token[TOKEN_SIZE], why[512];
+	struct import_server server = {.url = args->operand[1],
+		.token = path ? token : getenv("ZABBIX_TOKEN"),
+		.ca_file = args_value(args, "ca")};
+
+	if (args->n_operands > 2)
+		return cli_usage(cli, "import: a URL cannot be combined with other input");
+	if (path && secret_load(path, token, sizeof(token), why, sizeof(why)) == -1)
+		return cli_usage(cli, "import: --token-file: %s", why);
+	if (!server.token || !*server.token)
+		return cli_usage(cli,
+			"import: the API token of a Super admin is missing; accepted: --token-file FILE, or the variable ZABBIX_TOKEN");
+	json_t *groups = json_array();
+
+	for (int i = 0; (group = args_nth(args, "group", i)); i++)
+		json_array_append_new(groups, json_string_nocheck(group));
+	server.groups = groups;
+	int status = import_read_server(im, &server, cli->err) == 0 ? CLI_OK : CLI_FAILED;
+
+	explicit_bzero(token, sizeof(token));
+	json_decref(groups);
+	return status;
+}
+
 static int command_import(struct cli *cli, const struct args *args)
 {
 	const char *format = args->operand[0], *organization = args_value(args, "org"), *why;
@@ -154,7 +195,7 @@ static int command_import(struct cli *cli, const struct args *args)
 		.prefix = args_value(args, "prefix"),
 		.all = args_has(args, "all")};
 	struct import *im;
-	int status = CLI_OK;
+	int status;
 
 	if (organization && organization_check(&organization, &why) == -1)
 		return cli_usage(cli, "import: --org: accepted: %s", why);
@@ -174,9 +215,8 @@ static int command_import(struct cli *cli, const struct args *args)
 		return cli_usage(cli, "import: %s is not for '%s'; accepted: uptime-kuma",
 			options.all ? "--all" : "--prefix", format);
 	}
-	for (int i = 1; i < args->n_operands && status == CLI_OK; i++)
-		if (import_read(im, args->operand[i], cli->err) == -1)
-			status = CLI_USAGE;
+	status = import_has_server(im) && url_is_http(args->operand[1]) ? read_server(cli, im, args)
+									: read_files(cli, im, args);
 	if (status == CLI_OK && import_convert(im, cli->err) == -1)
 		status = CLI_USAGE;
 	if (status == CLI_OK)
@@ -198,15 +238,18 @@ static const struct cli_option import_options[] = {
 	{"zone", 0, "ZONE", "the time zone of the other system, for its maintenance windows: Asia/Tokyo; default UTC"},
 	{"all", 0, NULL, "uptime-kuma: also convert the notifications, their routes and the status pages"},
 	{"prefix", 0, "WORD", "uptime-kuma: begin all names and ids with WORD, so that a second Uptime Kuma does not replace the first"},
+	{"token-file", 0, "FILE", "zabbix: the API token of a Super admin; default: the variable ZABBIX_TOKEN"},
+	{"group", 0, "NAME", "zabbix: only the hosts of this group and its subgroups; may be repeated"},
 	{0},
 };
 
 const struct command import_commands[] = {
 	{"import", NULL, "FORMAT FILE...", 2, ARGS_MAX, .options = import_options, .run = command_import,
 		.summary = "Convert the configuration of another system to a file for 'quorate apply'",
-		.details = "  quorate import mackerel monitors.json -o monitors.yml --secrets secrets.sh\n\n"
+		.details = "  quorate import mackerel monitors.json -o monitors.yml --secrets secrets.sh\n"
+			"  quorate import zabbix https://zabbix.example.com/ --token-file token -o monitors.yml\n\n"
 			"FORMAT is mackerel, zabbix, gatus, uptime-kuma or blackbox.\n"
-			"The report lists how each field was converted. No coordinator is needed, and nothing is changed."},
+			"The report begins with a summary and the commands to run. No coordinator is needed, and nothing is changed."},
 	{0},
 };
 // clang-format on

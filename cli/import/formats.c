@@ -2,7 +2,6 @@
 /* The table of formats, and the order in which an import happens. */
 #include "cli/import/import_internal.h"
 
-#include "cli/import/kuma_internal.h"
 #include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -128,12 +127,26 @@ int import_read(struct import *im, const char *path, FILE *err)
 {
 	const char *const *tables = im->options.all ? im->format->all_tables : im->format->tables;
 
-	if (im->format == &import_kuma && kuma_check_file(path, err) == -1)
+	if (im->format->check_file && im->format->check_file(path, err) == -1)
 		return -1;
 	if (tables && strcmp(path, "-") != 0 && import_is_sqlite(path))
 		return add_document(im, path, import_load_sqlite(path, tables, err), err);
 	return add_document(
 		im, strcmp(path, "-") == 0 ? "standard input" : path, import_load(path, err), err);
+}
+
+bool import_has_server(const struct import *im)
+{
+	return im->format->fetch != NULL;
+}
+
+int import_read_server(struct import *im, const struct import_server *server, FILE *err)
+{
+	char *name = import_without_keys(server->url);
+	int result = add_document(im, name, im->format->fetch(server, err), err);
+
+	free(name);
+	return result;
 }
 
 int import_read_text(struct import *im, const char *name, const char *bytes, size_t size, FILE *err)

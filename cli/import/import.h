@@ -47,6 +47,16 @@ MUST_CHECK int import_read(struct import *im, const char *path, FILE *err);
 /* Like import_read(), for data in memory. NAME is the file name in messages. */
 MUST_CHECK int import_read_text(
 	struct import *im, const char *name, const char *bytes, size_t size, FILE *err);
+/* A running system, which is only read. */
+struct import_server {
+	const char *url, *token;
+	const char *ca_file;  /* NULL: the system's */
+	const json_t *groups; /* the names of the host groups to import; empty: all */
+};
+/* Whether the format of IM can be read from a running system. */
+bool import_has_server(const struct import *im);
+/* Like import_read(), for a running system. */
+MUST_CHECK int import_read_server(struct import *im, const struct import_server *server, FILE *err);
 /* Converts what was read. Returns 0, or -1 after printing to ERR what is missing. */
 MUST_CHECK int import_convert(struct import *im, FILE *err);
 

@@ -63,6 +63,12 @@ struct import_format {
 	const char *(*recognize)(const json_t *root);
 	/* Converts the documents. Returns NULL, or a sentence that says what is missing. */
 	const char *(*convert)(struct import *im);
+	/* Examines a file before it is read. Returns 0, or -1 after printing to ERR why it cannot
+	 * be used. May be NULL. */
+	int (*check_file)(const char *path, FILE *err);
+	/* Reads a running system. Returns a document, a new reference, or NULL after printing the
+	 * error to ERR. NULL: the format has only files. */
+	json_t *(*fetch)(const struct import_server *server, FILE *err);
 	/* The tables to read from an SQLite file, ended by NULL; NULL: the system has no such
 	 * file. */
 	const char *const *tables;
@@ -137,7 +143,7 @@ void import_print_names(const json_t *names, FILE *out, int names_max);
 /* Counts the object NAME as not imported. KIND is a noun with a regular plural: "trigger". */
 void import_lose(struct import *im, const char *kind, const char *name);
 /* Adds a sentence about a step or a difference that every user must know. Equal ones are printed
- * once. */
+ * once. A command may follow after a line break. */
 void import_remark(struct import *im, const char *format, ...) PRINTF_LIKE(2, 3);
 void import_print_summary(const struct import *im, FILE *out, const struct import_files *files);
 /* These print in full what the summary has cut. */

@@ -560,6 +560,7 @@ const struct import_format import_kuma = {
 	.reads = "the SQLite database kuma.db, or the backup that version 1 writes",
 	.tables = kuma_tables,
 	.all_tables = kuma_all_tables,
+	.check_file = kuma_check_file,
 	.recognize = recognize,
 	.convert = convert,
 	.redirects = REDIRECTS_LOGIN_TO_SUBDOMAINS,

@@ -192,8 +192,13 @@ static void print_remarks(const struct import *im, FILE *out)
 	const char *title = "Note:", *sentence;
 	json_t *unused;
 
-	json_object_foreach (im->remarks, sentence, unused)
-		print_paragraph(out, &title, "%s", sentence);
+	json_object_foreach (im->remarks, sentence, unused) {
+		size_t n = strcspn(sentence, "\n");
+
+		print_paragraph(out, &title, "%.*s", (int)n, sentence);
+		if (sentence[n])
+			text_printf(out, "%*s%s\n", INDENT + 2, "", sentence + n + 1);
+	}
 }
 
 /* ---- the commands */

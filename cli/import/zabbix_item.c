@@ -4,6 +4,7 @@
 #include "cli/import/zabbix_internal.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 
 #include <stdlib.h>
@@ -11,22 +12,100 @@
 
 /* The I-th parameter of a key, "icmpping[,4]"; a copy that the caller frees, "" if there is
  * none. */
-static char *parameter(struct import *im, const char *key, int i)
+static char *parameter(struct import *im, const char *key, size_t i)
 {
-	const char *at = strchr(key, '[');
-	char *word, *out;
-	size_t n;
+	json_t *all = zabbix_parameters(key);
+	char *out = zabbix_expand(im, value_text(json_array_get(all, i), "", ""));
 
-	for (at = at ? at + 1 : ""; i > 0 && *at; i--) {
-		at += strcspn(at, ",]");
-		at += *at == ',';
-	}
-	at += strspn(at, " \"");
-	n = i == 0 ? strcspn(at, ",]\"") : 0;
-	word = mem_strndup(at, n);
-	out = zabbix_expand(im, word);
-	free(word);
+	json_decref(all);
 	return out;
+}
+
+/* The same for a host, which by default is that of the item's interface. */
+static char *host_parameter(struct import *im, const char *key, size_t i)
+{
+	char *host = parameter(im, key, i);
+
+	if (*host)
+		return host;
+	free(host);
+	return zabbix_expand(im, "{HOST.CONN}");
+}
+
+static bool is_ping(const char *key)
+{
+	return strncmp(key, "icmpping", 8) == 0;
+}
+
+static bool is_service(const char *key)
+{
+	return strncmp(key, "net.tcp.service", 15) == 0 || strncmp(key, "net.udp.service", 15) == 0;
+}
+
+static bool is_timing(const json_t *item)
+{
+	return strstr(member_text_or_empty(item, "key"), ".service.perf[") != NULL;
+}
+
+/* ---- items that share a monitor: the pings of a target, and a service with its response time */
+
+/* Identifies the monitor of ITEM, which is in GROUP. The caller frees it. NULL: ITEM is no simple
+ * check. A disabled item has a monitor of its own, so that it does not pause the others. */
+static char *monitor_key(struct import *im, size_t group, const json_t *item)
+{
+	const char *key = member_text_or_empty(item, "key");
+
+	if (!zabbix_is_type(item, "SIMPLE", "3") || !(is_ping(key) || is_service(key)))
+		return NULL;
+	zabbix_use_interface(im, value_text(item, "interface_ref", ""));
+	char *host = host_parameter(im, key, is_ping(key) ? 0 : 1),
+	     *service = parameter(im, key, 0), *port = parameter(im, key, 2),
+	     *out = is_ping(key) ? mem_printf("%zu\n", group)
+				 : mem_printf("%s\n%s\n", service, port);
+
+	mem_append(&out, "%s\n%d", host, zabbix_is_disabled(item));
+	free(host);
+	free(service);
+	free(port);
+	return out;
+}
+
+void zabbix_index_checks(struct import *im, const json_t *groups)
+{
+	json_t *checks = zabbix_of(im)->checks, *items, *item;
+	size_t group, i;
+
+	json_object_clear(checks);
+	for (int timings = 0; timings <= 1; timings++) /* the service gives the monitor its name */
+		json_array_foreach (groups, group, items)
+			json_array_foreach (items, i, item) {
+				char *key = is_timing(item) == timings
+						    ? monitor_key(im, group, item)
+						    : NULL;
+
+				if (key)
+					json_array_append(
+						member_or_add(checks, key, json_array), item);
+				free(key);
+			}
+	zabbix_use_interface(im, "");
+}
+
+/* The items that the monitor of ITEM stands for, a new reference. NULL: another item makes it. */
+static json_t *checks_of(struct import *im, size_t group, const json_t *item)
+{
+	char *key = monitor_key(im, group, item);
+	const json_t *same = key ? json_object_get(zabbix_of(im)->checks, key) : NULL;
+	bool may_join = is_timing(item) || is_ping(member_text_or_empty(item, "key")),
+	     is_first = json_array_get(same, 0) == item;
+	json_t *checks = same && may_join && !is_first ? NULL : json_pack("[O]", item), *other;
+	size_t i;
+
+	json_array_foreach (is_first ? same : NULL, i, other)
+		if (i > 0 && (is_timing(other) || is_ping(member_text_or_empty(other, "key"))))
+			json_array_append(checks, other);
+	free(key);
+	return checks;
 }
 
 static void set_number(struct import *im, const char *path, const char *text, const char *unit)
@@ -36,48 +115,16 @@ static void set_number(struct import *im, const char *path, const char *text, co
 			*unit ? json_sprintf("%s%s", text, unit) : json_integer(atoll(text)));
 }
 
-/* ---- ping: icmpping, icmppingloss and icmppingsec are one monitor */
+/* ---- ping */
 
-/* The host that ITEM pings. The caller frees it. NULL: it is no ping. */
-static char *pinged_host(struct import *im, const json_t *item)
+static void make_ping(struct import *im, const char *key)
 {
-	const char *key = value_text(item, "key", "");
-	char *target = strncmp(key, "icmpping", 8) == 0 ? parameter(im, key, 0) : NULL;
-
-	if (!target || *target)
-		return target;
-	free(target);
-	return zabbix_expand(im, "{HOST.CONN}");
-}
-
-/* Returns false if an earlier item has made the monitor. A disabled item makes one of its own, so
- * that it does not pause the others. */
-static bool make_ping(struct import *im, const json_t *items, const json_t *item)
-{
-	const char *key = value_text(item, "key", "");
-	char *host = pinged_host(im, item), *packets = parameter(im, key, 1),
+	char *host = host_parameter(im, key, 0), *packets = parameter(im, key, 1),
 	     *gap = parameter(im, key, 2), *size = parameter(im, key, 3),
 	     *packet_timeout = parameter(im, key, 4);
-	bool first = true, passed = false;
-	const json_t *other;
-	size_t i;
 
-	import_set(im, "ping", json_string(host));
-	json_array_foreach (items, i, other) {
-		char *its = pinged_host(im, other);
-		passed |= other == item;
-		if (its && strcmp(its, host) == 0 &&
-			zabbix_is_disabled(other) == zabbix_is_disabled(item)) {
-			first &= passed;
-			if (first)
-				zabbix_triggers(im, other);
-		}
-		free(its);
-	}
-	import_report_field(im, IMPORT_MAPPED, first ? "key" : "key: icmpping...",
-		first ? "ping" : NULL, "%s",
-		first ? ""
-		      : "the host's other ping monitor measures it, too, and has its triggers");
+	import_map(im, "key", "ping",
+		json_string(zabbix_pause_for_macro(im, host) ? ZABBIX_UNKNOWN_HOST : host));
 	set_number(im, "request.packets", packets, "");
 	set_number(im, "request.packet_interval", gap, "ms");
 	set_number(im, "request.size", size, "");
@@ -89,7 +136,6 @@ static bool make_ping(struct import *im, const json_t *items, const json_t *item
 	free(gap);
 	free(size);
 	free(packet_timeout);
-	return first;
 }
 
 /* ---- services: their ports, and the greetings that Zabbix checks */
@@ -117,11 +163,14 @@ static void make_https(struct import *im, const char *address)
 
 static void make_service(struct import *im, const char *key)
 {
-	char *name = parameter(im, key, 0), *ip = parameter(im, key, 1),
-	     *port = parameter(im, key, 2),
-	     *host = *ip ? mem_strdup(ip) : zabbix_expand(im, "{HOST.CONN}");
+	char *name = parameter(im, key, 0), *host = host_parameter(im, key, 1),
+	     *port = parameter(im, key, 2);
 	size_t i = 0;
 
+	if (zabbix_pause_for_macro(im, host))
+		mem_set(&host, ZABBIX_UNKNOWN_HOST);
+	if (zabbix_pause_for_macro(im, port))
+		mem_set(&port, "1");
 	while (i < ARRAY_LEN(services) && strcmp(name, services[i].name) != 0)
 		i++;
 	if (i == ARRAY_LEN(services)) {
@@ -143,11 +192,9 @@ static void make_service(struct import *im, const char *key)
 		if (import_get(im, "ntp"))
 			import_report_field(im, IMPORT_APPROXIMATED, "key", "ntp",
 				"the server must also have the right time: expect.clock_offset");
-		zabbix_triggers(im, im->source);
 		free(address);
 	}
 	free(name);
-	free(ip);
 	free(port);
 	free(host);
 }
@@ -164,6 +211,15 @@ static void convert_timeout(struct import *im, const char *field, const json_t *
 		import_ignored(im, field, value);
 }
 
+static void convert_preprocessing(struct import *im, const char *field, const json_t *value)
+{
+	if (json_object_get(im->source, "url")) /* a trigger that needs more is reported */
+		import_handled_elsewhere(im, field, value);
+	else
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"a check has a result, not a value for calculations");
+}
+
 static const struct import_field fields[] = {
 	IMPORT_ELSEWHERE("name"),
 	IMPORT_ELSEWHERE("type"),
@@ -172,7 +228,7 @@ static const struct import_field fields[] = {
 	{.name = "status", .convert = zabbix_status},
 	{.name = "description", .to = "memo"},
 	IMPORT_ELSEWHERE("triggers"),
-	{.name = "preprocessing", .why = "a check has a result, not a value for calculations"},
+	{.name = "preprocessing", .convert = convert_preprocessing},
 	{.name = "username", .why = "simple checks of TCP and ping have no login"},
 	{.name = "password", .why = "simple checks of TCP and ping have no login"},
 	IMPORT_IGNORED("uuid"),
@@ -181,7 +237,7 @@ static const struct import_field fields[] = {
 	IMPORT_IGNORED("value_type"),
 	IMPORT_IGNORED("units"),
 	IMPORT_IGNORED("valuemap"),
-	IMPORT_IGNORED("tags"),
+	IMPORT_ELSEWHERE("tags"),
 	IMPORT_ELSEWHERE("interface_ref"),
 	IMPORT_IGNORED("inventory_link"),
 	{.name = "timeout", .convert = convert_timeout},
@@ -189,44 +245,62 @@ static const struct import_field fields[] = {
 	{0},
 };
 
-void zabbix_item(struct import *im, const char *host, const json_t *items, const json_t *item)
+/* Converts the request of ITEM, and removes the fields for it from REST. */
+static void make_check(struct import *im, const json_t *item, json_t *rest)
 {
-	const char *key = value_text(item, "key", ""),
-		   *type = value_text(item, "type", "ZABBIX_PASSIVE");
-	char *title = zabbix_expand(im, value_text(item, "name", key)),
-	     *name = mem_printf("%s: %s", host, title), *field = mem_printf("items.type: %s", type);
-	json_t *rest = json_copy((json_t *)(uintptr_t)item);
-	bool again = false;
+	const char *key = member_text_or_empty(item, "key");
+	char *field = mem_printf("items.type: %s", value_text(item, "type", "ZABBIX_PASSIVE"));
 
-	import_begin(im, item, name);
-	import_set(im, "name", json_string(name));
-	import_set(im, "service", json_string(host));
-	zabbix_use_interface(im, value_text(item, "interface_ref", ""));
-	if (strcmp(type, "HTTP_AGENT") == 0 || strcmp(type, "19") == 0) {
+	if (zabbix_is_type(item, "HTTP_AGENT", "19")) {
 		zabbix_http_agent(im, rest);
-		zabbix_triggers(im, item);
-	} else if (strcmp(type, "SIMPLE") != 0 && strcmp(type, "3") != 0) {
+	} else if (!zabbix_is_type(item, "SIMPLE", "3")) {
+		im->kind = "metric";
 		import_skip(im, field,
 			"it reads a metric. quorate checks what can be reached from outside");
-	} else if (strncmp(key, "icmpping", 8) == 0) {
-		again = !make_ping(im, items, item);
-	} else if (strncmp(key, "net.tcp.service", 15) == 0 ||
-		   strncmp(key, "net.udp.service", 15) == 0) {
+	} else if (is_ping(key)) {
+		make_ping(im, key);
+	} else if (is_service(key)) {
 		make_service(im, key);
 	} else {
 		import_skip(im, "items.key",
 			"accepted: icmpping, net.tcp.service, net.udp.service, and those that belong to them");
 	}
-	if (!im->refused && !again)
-		import_fields(im, rest, "items.", fields);
-	zabbix_report_macros(im);
-	zabbix_use_interface(im, "");
-	if (again)
-		import_end_other(im);
-	else
-		import_end(im);
-	json_decref(rest);
 	free(field);
+}
+
+static void report_joined(struct import *im, const json_t *item)
+{
+	if (is_timing(item))
+		import_report_field(im, IMPORT_APPROXIMATED, "key: net.tcp.service.perf", NULL,
+			"the monitor of the port measures it too, and has its triggers. If an earlier "
+			"import has made a monitor of this name, remove that");
+	else
+		import_report_field(im, IMPORT_MAPPED, "key: icmpping...", NULL,
+			"the host's other ping monitor measures it, too, and has its triggers");
+}
+
+void zabbix_item(struct import *im, const char *host, size_t group, const json_t *item)
+{
+	char *title = zabbix_expand_name(im, value_text(item, "name", value_text(item, "key", ""))),
+	     *name = mem_printf("%s: %s", host, title);
+	json_t *rest = json_copy((json_t *)(uintptr_t)item), *checks = checks_of(im, group, item);
+
+	import_begin(im, item, name);
+	import_set(im, "name", json_string(name));
+	import_set(im, "service", json_string(host));
+	zabbix_use_interface(im, value_text(item, "interface_ref", ""));
+	if (!checks) {
+		report_joined(im, item);
+		import_end_other(im);
+	} else {
+		make_check(im, item, rest);
+		if (!im->refused)
+			import_fields(im, rest, "items.", fields);
+		zabbix_end_monitor(im, checks);
+	}
+	zabbix_use_interface(im, "");
+	json_decref(checks);
+	json_decref(rest);
 	free(name);
 	free(title);
 }

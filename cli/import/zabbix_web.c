@@ -58,13 +58,13 @@ static void set_variables(struct import *im, const char *field, const json_t *va
 
 /* ---- names and values: query_fields, and posts of a form */
 
-/* Appends TEXT with percent-encoding. The braces of a saved value's placeholder are kept. */
+/* Appends TEXT with percent-encoding. A macro and a saved value's placeholder stay recognizable. */
 static void add_escaped(char **out, const char *text)
 {
 	char *escaped = mem_alloc(3 * strlen(text) + 1), *to = escaped;
 
-	for (bool slot = strstr(text, "{{") != NULL; *text; text++)
-		if (isalnum((unsigned char)*text) || strchr(slot ? "-_.~{}" : "-_.~", *text))
+	for (bool slot = strstr(text, "{{") || zabbix_has_macro(text); *text; text++)
+		if (isalnum((unsigned char)*text) || strchr(slot ? "-_.~{$}" : "-_.~", *text))
 			*to++ = *text;
 		else
 			to += sprintf(to, "%%%02X", (unsigned char)*text);
@@ -93,9 +93,30 @@ static char *form_of(struct import *im, const json_t *pairs)
 
 /* ---- fields of a step */
 
+/* TEXT with its macros replaced. If one is left in the scheme, host or port, the URL gets a valid
+ * origin, so that there is a monitor to correct. The caller frees it. */
+static char *expand_url(struct import *im, const char *text)
+{
+	char *url = zabbix_expand(im, text);
+	const char *authority = url_find_authority(url, SIZE_MAX);
+	const struct url parts = url_split(authority ? authority : url);
+	char *origin = mem_printf(
+		"%.*s%.*s", authority ? (int)(authority - url) : 0, url, URL_PART(parts.host_port));
+
+	if (zabbix_pause_for_macro(im, origin)) {
+		char *valid = mem_printf("https://%.*s%s" ZABBIX_UNKNOWN_HOST "%s",
+			URL_PART(parts.user), parts.user.at ? "@" : "", parts.path.at);
+
+		free(url);
+		url = valid;
+	}
+	free(origin);
+	return url;
+}
+
 static void convert_url(struct import *im, const char *field, const json_t *value)
 {
-	char *url = zabbix_expand(im, json_string_value(value) ? json_string_value(value) : ""),
+	char *url = expand_url(im, json_string_value(value) ? json_string_value(value) : ""),
 	     *query = form_of(im, json_object_get(im->source, "query_fields")),
 	     *whole = mem_printf("%s%s%s", url,
 		     !*query            ? ""
@@ -159,6 +180,8 @@ static void convert_codes(struct import *im, const char *field, const json_t *va
 	const char *codes = all + strspn(all, ", ");
 	json_t *list = json_array();
 
+	if (zabbix_pause_for_macro(im, codes))
+		codes = "200";
 	for (size_t n; *codes; codes += n, codes += strspn(codes, ", ")) {
 		n = strcspn(codes, ", ");
 		json_array_append_new(list, json_stringn(codes, n));
@@ -259,6 +282,8 @@ static void convert_login(struct import *im, const char *field, const json_t *va
 	else
 		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"accepted: BASIC, and DIGEST with a password that can be a secret");
+	if (import_get(im, "request.headers.Authorization") && !import_get(im, "request.auth"))
+		zabbix_pause_for_macro(im, password); /* the header has it encoded */
 	free(user);
 	free(password);
 }
@@ -297,7 +322,7 @@ static void convert_certificate(struct import *im, const char *field, const json
 static const struct import_field scenario_fields[] = {
 	IMPORT_IGNORED("uuid"),
 	IMPORT_IGNORED("application"),
-	IMPORT_IGNORED("tags"),
+	IMPORT_ELSEWHERE("tags"),
 	IMPORT_ELSEWHERE("name"),
 	{.name = "delay", .convert = zabbix_delay},
 	{.name = "attempts",
@@ -388,6 +413,17 @@ static void name_hosts_of_steps(struct import *im)
 	}
 }
 
+/* Triggers name a scenario by the items that Zabbix creates for it. */
+static void end_scenario(struct import *im, const json_t *scenario)
+{
+	json_t *item = json_copy((json_t *)(uintptr_t)scenario), *checks = json_pack("[o*]", item);
+
+	json_object_set_new(item, "key",
+		json_sprintf(ZABBIX_SCENARIO_KEY "%s", value_text(scenario, "name", "?")));
+	zabbix_end_monitor(im, checks);
+	json_decref(checks);
+}
+
 void zabbix_scenario(struct import *im, const char *host, const json_t *scenario)
 {
 	const json_t *steps = json_object_get(scenario, "steps"), *step;
@@ -396,7 +432,7 @@ void zabbix_scenario(struct import *im, const char *host, const json_t *scenario
 	size_t i;
 
 	im->notes = json_copy(macros); /* the variables end with the scenario */
-	char *title = zabbix_expand(im, value_text(scenario, "name", "?")),
+	char *title = zabbix_expand_name(im, value_text(scenario, "name", "?")),
 	     *name = mem_printf("%s: %s", host, title), text[DURATION_TEXT_SIZE];
 
 	import_begin(im, scenario, name);
@@ -420,8 +456,7 @@ void zabbix_scenario(struct import *im, const char *host, const json_t *scenario
 	import_fields(im, scenario, "httptests.", scenario_fields);
 	finalize_certificates(im, scenario);
 	name_hosts_of_steps(im);
-	zabbix_report_macros(im);
-	import_end(im);
+	end_scenario(im, scenario);
 	json_decref(im->notes);
 	im->notes = macros;
 	free(name);

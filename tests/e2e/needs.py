@@ -68,6 +68,7 @@ NEEDS = {
     "mysql": Need("MySQL, which micromamba installs", "build/mysql/bin/mysqld", "build/mysql/bin/mysqld"),
     "pgbouncer": Need("PgBouncer", "build/deps/peers-pgbouncer", "build/peers-pgbouncer/bin/pgbouncer"),
     "victoria": Need("VictoriaMetrics", "build/deps/peers-victoria", "build/peers-victoria/bin/victoria-metrics"),
+    "zabbix": Need("Zabbix", "build/deps/peers-zabbix", "build/peers-zabbix/bin/zabbix_server"),
     "manual": Need("the manual as a site", "manual", "build/manual/index.html"),
     "current_postgresql": Need("a current PostgreSQL, which micromamba installs", "build/postgresql/bin/postgres", "build/postgresql/bin/postgres"),
     "uml": Need("User-Mode Linux", "build/deps/long"),

@@ -14,6 +14,7 @@
 #   logins      sshd, TigerVNC and fail2ban, in build/peers-logins/root
 #   pgbouncer   PgBouncer, in build/peers-pgbouncer/bin
 #   victoria    VictoriaMetrics, in build/peers-victoria/bin
+#   zabbix      Zabbix's server and frontend for PostgreSQL, with PHP and fping, in build/peers-zabbix/root
 #   registry    the registry of container images, in build/peers-registry/bin
 #   bench       what only `make bench` runs, in build/peers-bench/bin
 #   counted     the kernel of the machine that counts instructions (tests/bench/counted.py), in build/peers-counted/root
@@ -41,13 +42,14 @@ bench) packages="prometheus-blackbox-exporter fping" linked="bin/prometheus-blac
 logins) packages="openssh-server tigervnc-standalone-server fail2ban" ;;
 pgbouncer) packages="pgbouncer" wrapped="sbin/pgbouncer" ;;
 victoria) packages="victoria-metrics" linked="bin/victoria-metrics" ;;
+zabbix) packages="zabbix-server-pgsql zabbix-frontend-php php-cli php-pgsql fping" wrapped="sbin/zabbix_server" ;;
 registry) packages="docker-registry" linked="bin/docker-registry" ;;
 counted) packages=busybox-static meta=linux-image-amd64 ;;
 servers) # run where they were built for, in a mount namespace
     meta="postgresql postgresql-client" rival=postfix
     packages="exim4-daemon-light dovecot-core dovecot-imapd dovecot-pop3d dovecot-lmtpd dovecot-managesieved dovecot-sieve vsftpd slapd
         mariadb-server-core prosody lua5.4 lua-unbound patroni python3-etcd" ;;
-*) echo "$0: no set '$set'; accepted: basic, more, monitoring, exporter, quic, apache, acme, servers, logins, pgbouncer, victoria, registry, bench, counted" >&2; exit 2 ;;
+*) echo "$0: no set '$set'; accepted: basic, more, monitoring, exporter, quic, apache, acme, servers, logins, pgbouncer, victoria, zabbix, registry, bench, counted" >&2; exit 2 ;;
 esac
 
 fail() { echo "$0: $1" >&2; exit 1; }

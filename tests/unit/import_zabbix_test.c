@@ -59,7 +59,7 @@ static const struct import_case cases[] = {
 		"        secret: shop-web-password\n"
 		"    verify: false\n"
 		"    compression: true\n",
-		{"a journey has one timeout", "macros that have no value"}},
+		{"a journey has one timeout", "not in the input"}},
 	{HOST("    httptests:\n    - name: Web\n      authentication: BASIC\n      http_user: me\n"
 	      "      http_password: open-sesame\n      steps:\n"
 	      "      - {name: Home, url: 'https://shop.example.com/'}\n"
@@ -148,11 +148,15 @@ static const struct import_case cases[] = {
 		"- name: 'shop: DB'\n"
 		"  tcp: shop.example.com:5432\n"
 		"  service: shop\n"
+		"  labels:\n"
+		"    zabbix-severity: not-classified\n"
 		"  expect:\n"
 		"    port: closed\n"
 		"- name: 'shop: Ping'\n"
 		"  ping: shop.example.com\n"
 		"  service: shop\n"
+		"  labels:\n"
+		"    zabbix-severity: not-classified\n"
 		"  alert:\n"
 		"    after: 2m\n"
 		"  expect:\n"
@@ -160,14 +164,14 @@ static const struct import_case cases[] = {
 		"      warning: 20%\n"
 		"    rtt:\n"
 		"      critical: 150ms\n",
-		{"a trigger is skipped"}},
+		{"is not converted"}},
 	/* Checks of a template are checks of the host. */
 	{HOST("    templates: [{name: ICMP}, {name: Linux}]\n") "  templates:\n  - template: "
 								"ICMP\n    items: "
 								"[{name: Ping, type: SIMPLE, key: "
 								"icmpping}]\n",
 		"monitors:\n" WRITTEN("shop: Ping") "  ping: shop.example.com\n  service: shop\n",
-		{"templates that are in none of the files: 1"}},
+		{"1 missing template: Linux"}},
 };
 
 static void checks_keep_their_meaning(void **state UNUSED)

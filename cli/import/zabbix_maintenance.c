@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: MIT
+/* Maintenance of Zabbix, which only its API has. Each period that fits exactly becomes a
+ * command. */
+#include "cli/import/zabbix_internal.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum period_type { ONCE = 0, DAILY = 2, WEEKLY = 3, MONTHLY = 4 };
+#define ALL_MONTHS 0xfff
+
+/* The API gives numbers as strings. */
+static int64_t number_in(const json_t *object, const char *name)
+{
+	double number = import_number(json_object_get(object, name));
+
+	return number >= 0 && number < 1e11 ? (int64_t)number : 0;
+}
+
+static bool is_member(const json_t *host, const char *group)
+{
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (json_object_get(host, "groups"), i, one)
+		if (zabbix_is_in_group(member_text_or_empty(one, "name"), group))
+			return true;
+	return false;
+}
+
+/* The names of the monitors that MAINTENANCE covers, as keys; a new reference. */
+static json_t *monitors_in(const struct zabbix *z, const json_t *maintenance)
+{
+	json_t *names = json_object(), *hosts = json_object(), *record, *one;
+	size_t i, k;
+
+	json_array_foreach (json_object_get(maintenance, "hosts"), i, one)
+		json_object_set(hosts, member_text_or_empty(one, "host"), one);
+	json_array_foreach (z->made, i, record) {
+		const json_t *host = json_object_get(record, "host");
+		bool is_covered =
+			json_object_get(hosts, member_text_or_empty(host, "host")) != NULL;
+
+		json_array_foreach (json_object_get(maintenance, "groups"), k, one)
+			is_covered |= is_member(host, member_text_or_empty(one, "name"));
+		if (is_covered)
+			json_object_set_new(
+				names, value_text(record, "monitor.name", ""), json_null());
+	}
+	json_decref(hosts);
+	return names;
+}
+
+/* The days of PERIOD as --every takes them, which the caller frees. NULL: they do not fit. */
+static char *days_of_period(const json_t *period)
+{
+	static const char *const days[] = {
+		"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"};
+	static const char *const weeks[] = {"first-", "second-", "third-", "fourth-", "last-"};
+	int64_t type = number_in(period, "timeperiod_type"), every = number_in(period, "every"),
+		day = number_in(period, "day");
+	char *out = NULL;
+
+	if (type == MONTHLY ? number_in(period, "month") != ALL_MONTHS : every != 1)
+		return NULL;
+	if (type == DAILY)
+		return mem_strdup("day");
+	if (type == MONTHLY && day > 0)
+		return day <= 31 ? mem_printf("%d", (int)day) : NULL;
+	for (int i = 0; i < 7 && every >= 1 && every <= 5; i++)
+		if (number_in(period, "dayofweek") >> i & 1)
+			mem_append(&out, "%s%s%s", out ? "," : "",
+				type == MONTHLY ? weeks[every - 1] : "", days[i]);
+	return out;
+}
+
+/* Zabbix cuts a period to the time in which the maintenance is active. */
+static void add_single_period(
+	struct import *im, struct import_window w, const json_t *period, json_t *names)
+{
+	int64_t start_s = number_in(period, "start_date"), end_s = start_s + w.minutes * 60;
+
+	w.start_s = start_s > w.start_s ? start_s : w.start_s;
+	end_s = end_s < w.until_s ? end_s : w.until_s;
+	w.minutes = (end_s - w.start_s) / 60;
+	bool is_over = w.minutes <= 0 || end_s * 1000 <= clock_wall_ms();
+
+	if (!is_over)
+		import_window_of(im, w, names);
+	import_report_field(
+		im, IMPORT_MAPPED, "maintenance", NULL, is_over ? "it is over" : "in a command");
+}
+
+/* Returns false if PERIOD does not fit. */
+static bool add_period(struct import *im, const json_t *period, json_t *names)
+{
+	struct import_window w = {.reason = json_string_value(im->item),
+		.start_s = number_in(im->source, "active_since"),
+		.until_s = number_in(im->source, "active_till"),
+		.minutes = number_in(period, "period") / 60};
+	int start_minutes = (int)(number_in(period, "start_time") / 60 % (24 * 60));
+	char at[32], *every;
+
+	if (number_in(period, "timeperiod_type") == ONCE) {
+		add_single_period(im, w, period, names);
+		return true;
+	}
+	if (w.minutes == 0 || !(every = days_of_period(period)))
+		return false;
+	snprintf(at, sizeof(at), "%02d:%02d", start_minutes / 60, start_minutes % 60);
+	w.every = every;
+	w.at = at;
+	import_window_of(im, w, names);
+	import_report_field(im, IMPORT_MAPPED, "maintenance", NULL, "in a command");
+	if (!im->options.zone)
+		import_remark(im,
+			"Recurring maintenance is in UTC, because the API does not give the "
+			"zone of Zabbix's server. If that is another one, import with --zone.");
+	free(every);
+	return true;
+}
+
+/* Returns why the current maintenance is not converted whole, or NULL. */
+static const char *convert_maintenance(struct import *im, json_t *names)
+{
+	const char *why = NULL;
+	const json_t *period;
+	size_t i;
+
+	if (number_in(im->source, "active_till") * 1000 <= clock_wall_ms()) {
+		import_report_field(im, IMPORT_MAPPED, "maintenance", NULL, "it is over");
+		return NULL;
+	}
+	if (json_object_size(names) == 0) {
+		import_report_field(im, IMPORT_MAPPED, "maintenance", NULL, "it covers no monitor");
+		return NULL;
+	}
+	if (!import_is_empty(json_object_get(im->source, "tags")))
+		return "it covers only the problems with certain tags";
+	json_array_foreach (json_object_get(im->source, "timeperiods"), i, period)
+		if (!add_period(im, period, names))
+			why = "a period does not fit; accepted: once, or in every day, week or month";
+	return why;
+}
+
+void zabbix_maintenance(struct import *im, const json_t *export)
+{
+	const json_t *maintenance;
+	size_t i;
+
+	json_array_foreach (json_object_get(export, "maintenances"), i, maintenance) {
+		json_t *names = monitors_in(zabbix_of(im), maintenance);
+
+		import_begin(im, maintenance, value_text(maintenance, "name", "?"));
+		const char *why = convert_maintenance(im, names);
+
+		if (why) {
+			import_report_field(im, IMPORT_IMPOSSIBLE, "maintenance", NULL, "%s", why);
+			import_lose(im, "maintenance window", json_string_value(im->item));
+		}
+		import_end_other(im);
+		json_decref(names);
+	}
+}
