@@ -282,6 +282,12 @@ static void convert_login(struct import *im, const char *field, const json_t *va
 	else
 		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"accepted: BASIC, and DIGEST with a password that can be a secret");
+	if (*user && !*password && !text_same(scheme, "NONE") && !zabbix_of(im)->is_complete) {
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"the login has no password. Debian's Zabbix 7.0 omits passwords from an export: "
+			"set request.auth, or import from the API");
+		import_remark(im, "Some logins have no password in the export, and may fail.");
+	}
 	if (import_get(im, "request.headers.Authorization") && !import_get(im, "request.auth"))
 		zabbix_pause_for_macro(im, password); /* the header has it encoded */
 	free(user);

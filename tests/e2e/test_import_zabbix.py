@@ -71,13 +71,15 @@ def test_import_zabbix_names(lab: Lab) -> None:
     # 0.9.0 skips a check with a global macro as its port.
     equal(sorted(live), sorted(exported), "the names from the API and from the export")
     equal(sorted(set(before) - set(live)), [], "names that only 0.9.0 gives")
-    equal(secrets_of(live), secrets_of(before), "the names of the secrets")
+    has_passwords = "http_password" in read(lab.file("export.json"))  # Debian's 7.0 omits them
+    equal("the login has no password" in report, not has_passwords, "the warning about passwords")
+    equal(secrets_of(live if has_passwords else exported), secrets_of(before), "the names of the secrets")
     targets = [{name: [m.get(kind) for kind in ("ping", "tcp")] for name, m in one.items() if name.startswith("Requests")} for one in (live, before)]
     equal(targets[0], targets[1], "the targets of equal names")
     lacking = ("stock", "items-off", "triggers-off", "port", "global-text", "Requests ü: ICMP ping", "Requests ü: Time")  # inherited changes, global macros
     for name, monitor in live.items():
         monitor["labels"].pop("notify", None)
-        if not name.startswith(lacking):
+        if not name.startswith(lacking) and (has_passwords or "auth" not in monitor.get("request", {})):
             equal(monitor, exported[name], f"{name} from the API and from the export")
     output = apply(lab, c)
     check(f"{len(live) - len(before) + 1} created" in output, f"the second import, with its route: {output}")
