@@ -286,7 +286,7 @@ static const char *convert(struct import *im)
 
 	z.global_macros = z.is_complete ? json_object_get(first, "macros") : NULL;
 	convert_exports(im, exports);
-	if (z.is_complete)
+	if (value_int(first, "metrics", 0) > 0)
 		import_remark(im,
 			"Items that read metrics (%s) and their triggers are not imported.",
 			value_text(first, "metrics", "0"));

@@ -142,14 +142,16 @@ def test_import_zabbix_api(lab: Lab) -> None:
         check(done.returncode != 0 and not done.stdout and words in done.stderr and "Plum" not in done.stderr, f"{words!r} in {done}")
 
 
-@needs("zabbix", "servers", "root", "slow", seconds=300)
+@needs("zabbix", "servers", "root", "slow", seconds=60)
 def test_import_zabbix_many(lab: Lab) -> None:
     """2,000 hosts with Zabbix's own templates are read within the frontend's limits, and all files apply, each child after its parent."""
     zabbix, c = Zabbix(lab), lab.coordinator().start()
     group = zabbix.create("hostgroup", name="Fleet")
     templates = zabbix.call("template.get", filter={"host": ["ICMP Ping", "SSH Service", "HTTPS Service"]}, output=["templateid"])
+    agent = zabbix.call("template.get", filter={"host": "Linux by Zabbix agent"}, output=["templateid"])
     for first in range(0, 2000, 100):
-        zabbix.call("host.create", *({"host": f"host {i}", "groups": [{"groupid": group}], "templates": templates,
+        zabbix.call("host.create", *({"host": f"host {i}", "groups": [{"groupid": group}], "templates": templates + (agent if i % 10 == 0 else []),
+                                      "tags": [{"tag": f"fact {k}", "value": f"value {k} of host {i}"} for k in range(8)],  # for more than one file
                                       "interfaces": [{"type": 1, "main": 1, "useip": 0, "ip": "", "dns": f"h{i}.example.test", "port": "10050"}]}
                                      for i in range(first, first + 100)))
     child, parent = (zabbix.call("trigger.get", host=host, search={"description": "Unavailable"}, output=["triggerid"]) for host in ("host 0", "host 1999"))
