@@ -63,9 +63,11 @@ static json_t *word_for(const char *words, json_t *value)
 	const char *text = json_string_value(value);
 	size_t n = json_string_length(value);
 
-	for (const char *at = words; text && at; at = strchr(at, ' '), at += at != NULL)
+	for (const char *at = words; text && at; at = strchr(at, ' ')) {
+		at += *at == ' ';
 		if (strncmp(at, text, n) == 0 && at[n] == '=')
 			return json_stringn(at + n + 1, strcspn(at + n + 1, " "));
+	}
 	return json_incref(value);
 }
 
