@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Adapts the manual, which is written for a code host's Markdown, to MkDocs. With HOMEPAGE in the environment, links to other files of the
 repository lead to its web page; without it, they become text."""
+import json
 import os
 import posixpath
 import re
@@ -62,7 +63,24 @@ def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
             item = ITEM.match(line)
             if item and not had_items and out and out[-1]:
                 out.append("")
+            if text.startswith("|"):  # a code host needs \| in the code of a table, where Python-Markdown would show the backslash
+                line = text = re.sub(r"`[^`]*`", lambda code: code[0].replace("\\|", "|"), text)
             out.append("    " * len(columns) + text if columns else line)
             if item:
                 columns.append(item.end())
     return with_repository_links("\n".join(out), page.file.src_uri)
+
+
+def on_post_page(output: str, **_: Any) -> str:
+    """A wide table scrolls by itself, so that the page fits a phone."""
+    return output.replace("</head>", "<style>table { display: block; overflow-x: auto } code { overflow-wrap: break-word }</style></head>", 1)
+
+
+def on_post_build(config: Any) -> None:
+    """The index has each page both whole and by section. The whole pages would displace the sections, and so would headings without a text."""
+    path = os.path.join(config["site_dir"], "search", "search_index.json")
+    with open(path, encoding="utf-8") as file:
+        index = json.load(file)
+    index["docs"] = [entry for entry in index["docs"] if "#" in entry["location"] and entry["text"]]
+    with open(path, "w", encoding="utf-8") as file:
+        json.dump(index, file)

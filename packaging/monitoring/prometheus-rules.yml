@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Alert rules for Prometheus: whether quorate itself works. The alerts about what quorate watches come from its own channels.
-# The job of the coordinator is called `quorate`, as in docs/operate.md.
+# The job of the coordinator is called `quorate`, as in docs/prometheus.md.
 groups:
   - name: quorate
     rules:

@@ -34,15 +34,10 @@ SYSTEMS = [("three regions", "quorate-3"), ("one server", "quorate-1"), ("Promet
 MEASURED = [
     ("Seconds from the outage to the page: median (worst)", "{}", ["Seconds to the page: median (worst)"]),
     ("Outages of 4 minutes or more that paged while they lasted", "{} of {}", ["… paged while they lasted", "Outages of 4 min or more"]),
-    ("Needless pages: for a healthy target; for an outage of 20 or 90 s", "{}; {}", ["Needless pages: healthy target", "Needless pages: outage of 20 or 90 s"]),
+    ("Needless pages for a healthy target", "{}", ["Needless pages: healthy target"]),
+    ("Needless pages for an outage of 20 or 90 s", "{}", ["Needless pages: outage of 20 or 90 s"]),
     ("Processor time of one run, and memory, of all processes", "{} s, {} MB", ["CPU seconds in one run", "Resident MB, all processes"]),
 ]
-HEALTHY = ("That run is full of outages, which quorate confirms by extra checks. For [healthy HTTPS sites](docs/benchmarks.md#healthy-sites-beside-prometheus),\n"
-           "it takes {} times the processor time of Prometheus with 40 monitors, and {} times with 1,000.\n")
-SIMULATION = ("With one probe, a monitor wakes somebody {} times a year without a real outage of ten minutes. With three probes it is {} times if their\n"
-              "paths fail independently, and {} times in the worst [case of paths that fail together](docs/benchmarks.md#harder-worlds).\n"
-              "On [recorded Internet paths](docs/benchmarks.md#real-paths), one probe would have paged {} times a year while at least half of the other\n"
-              "locations reached the target. Three probes would have paged {} times.\n")
 
 
 def read(path: str) -> str:
@@ -158,13 +153,7 @@ def with_headlines(readme: str, page: str) -> str:
     rows = [["", *(words for words, _ in SYSTEMS)]]
     rows += [[words, *(form.format(*(cell(page, "arena", row, system) for row in cells)) for _, system in SYSTEMS)] for words, form, cells in MEASURED]
     head, *lines = (f"| {' | '.join(row)} |\n" for row in rows)
-    readme = with_part(readme, "measured", head + "|---" * len(rows[0]) + "|\n" + "".join(lines))
-    shares = (cell(page, "healthy", "processor time ÷ that of Prometheus", f"{n} monitors: quorate") for n in ("40", "1,000"))
-    readme = with_part(readme, "healthy", HEALTHY.format(*shares))
-    mild, harder = ({row: text.split()[0] for row, text in column_of(page, table, "needless wake-ups").items()} for table in ("fleet", "harder fleet"))
-    worst = max((mean for row, mean in harder.items() if row.endswith(", three probes")), key=lambda mean: float(mean.replace(",", "")))
-    recorded = column_of(page, "replay", "doubtful wake-ups")
-    return with_part(readme, "simulated", SIMULATION.format(mild["one probe"], mild["three probes"], worst, recorded["one probe"], recorded["three probes"]))
+    return with_part(readme, "measured", head + "|---" * len(rows[0]) + "|\n" + "".join(lines))
 
 
 def write(path: str, text: str) -> None:

@@ -19,7 +19,7 @@ def deploy(fleet: Fleet, released: Released) -> None:
 
 
 def upgrade(fleet: Fleet) -> None:
-    """As docs/operate.md says."""
+    """As docs/upgrade.md says."""
     install(fleet.lab)
     fleet.write_packages()
     fleet.raise_version("+1")

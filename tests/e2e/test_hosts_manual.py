@@ -160,12 +160,12 @@ def stage_certificate(r: Reader) -> None:
 
 
 def stage_restore(r: Reader) -> None:
-    """docs/operate.md: a backup is restored on another host"""
+    """docs/backup.md: a backup is restored on another host"""
     r.coordinator.sh("systemctl start quorate-coordinator-backup; systemctl disable --now quorate-coordinator-backup.timer")
-    r.paste(r.coordinator, "docs/operate.md", "quorate-coordinator backup /var")
+    r.paste(r.coordinator, "docs/backup.md", "quorate-coordinator backup /var")
     shutil.copytree(r.coordinator.root + "/var/backups", r.other.root + "/var/backups", dirs_exist_ok=True)
     r.other.sh("apt-get install -y quorate quorate-coordinator")
-    remaining = r.paste(r.other, "docs/operate.md", "quorate-coordinator restore").split("\n- ")
+    remaining = r.paste(r.other, "docs/backup.md", "quorate-coordinator restore").split("\n- ")
     r.other.sh(" && ".join(remaining[-2:]))
     check("database backup" in r.other.sh("quorate monitor list"), "the monitors are on the other host")
 
@@ -183,7 +183,7 @@ def test_hosts_follow_manual(lab: Lab) -> None:
     """Each block of the manual with systemctl, journalctl or apt does what its page says."""
     reader = Reader(lab)
     reader.pasted |= {block("docs/quickstart.md", "sh", "apt install"), block("docs/install.md", "sh", "-systemd.tar.gz")}  # the next test
-    reader.pasted |= {block("docs/operate.md", "sh", words) for words in ("--only-upgrade", "rollback VERSION", "--allow-downgrades")}  # test_hosts_upgrade
+    reader.pasted |= {block("docs/upgrade.md", "sh", words) for words in ("--only-upgrade", "rollback VERSION", "--allow-downgrades")}  # test_hosts_upgrade
     reader.pasted |= {block("docs/postgresql.md", "sh", words) for words in ("libpq5", "import sqlite:")}  # test_hosts_upgrade_postgresql
     reader.pasted |= {block("docs/high-availability.md", "sh", words) for words in ("tar -cf", "tar -xf", "systemctl start")}  # test_hosts_standby
     reader.pasted |= {block("docs/discovery.md", "sh", "quorate-discover-docker")}  # these hosts have no Docker

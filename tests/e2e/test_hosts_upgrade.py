@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The upgrade and the rollback of docs/operate.md and docs/postgresql.md on a real host, with the packages of the previous release: `make e2e-upgrade`."""
+"""The upgrade and the rollback of docs/upgrade.md and docs/postgresql.md on a real host, with the packages of the previous release: `make e2e-upgrade`."""
 import glob
 import json
 import os
@@ -52,10 +52,10 @@ class OnSqlite:
     def upgrade(self) -> None:
         """Adds the package repository, and upgrades from it."""
         add_repository = block("docs/install.md", "sh", "/etc/apt/keyrings").splitlines()[:-1]
-        self.host.sh(as_user("\n".join([*add_repository, block("docs/operate.md", "sh", "--only-upgrade")]), "root"))
+        self.host.sh(as_user("\n".join([*add_repository, block("docs/upgrade.md", "sh", "--only-upgrade")]), "root"))
 
     def paste(self, words: str, version: str, ok: bool = True) -> str:
-        return str(self.host.sh(as_user(block("docs/operate.md", "sh", words).replace("VERSION", version), "root"), ok=ok))
+        return str(self.host.sh(as_user(block("docs/upgrade.md", "sh", words).replace("VERSION", version), "root"), ok=ok))
 
     def use_copy(self, version: str) -> None:
         self.paste("rollback --replace", version)

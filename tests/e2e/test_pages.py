@@ -336,10 +336,11 @@ def test_page_remote(lab: Lab) -> None:
 
 @needs("netns", "root", "peers")
 def test_page_operate(lab: Lab) -> None:
-    """docs/operate.md: backup, the key for Prometheus, drop-ins and logs."""
+    """The pages on operation: backup, the key for Prometheus, drop-ins and logs."""
     m = Machine(lab).start("tokyo")
-    elsewhere = ["systemctl stop quorate-coordinator", "apt-get ", "quorate-coordinator rollback"]  # test_page_restore and test_hosts_upgrade run them
-    Page(m, "docs/operate.md").follow(skip=elsewhere)
+    elsewhere = ["systemctl stop quorate-coordinator"]  # test_page_restore runs it, and test_hosts_upgrade runs docs/upgrade.md
+    for name, skip in (("backup", elsewhere), ("prometheus", []), ("operate", [])):
+        Page(m, f"docs/{name}.md").follow(skip=skip)
     equal(set(m.told_elsewhere()), {"journalctl"}, "what the laboratory cannot run")
 
 
@@ -351,7 +352,7 @@ def part_of_page(page: str, heading: str) -> list[str]:
 
 @needs("netns", "root", "peers", seconds=20)
 def test_page_restore(lab: Lab) -> None:
-    """docs/operate.md, when the coordinator's machine is lost: on a new one its commands, and what they ask for, bring back the door on port 443, the probes and the keys."""
+    """docs/backup.md, when the coordinator's machine is lost: on a new one its commands, and what they ask for, bring back the door on port 443, the probes and the keys."""
     m = Machine(lab)
     write(COORDINATOR, "door: {listen: 0.0.0.0:443, addresses: [coordinator.example.net:443]}\n"
           "channels: [{name: automation, webhook: 'http://127.0.0.1:8080/', secret_file: /etc/quorate/automation.secret}]\n")
@@ -359,7 +360,7 @@ def test_page_restore(lab: Lab) -> None:
     m.sh(part_of_page("docs/operate.md", "Units and drop-ins")[0], "the drop-in for port 443")
     m.add_probes("tokyo", "frankfurt")
     key = m.sh("quorate key add mine --role editor", "a key").strip()
-    backup, restore = part_of_page("docs/operate.md", "Backup and restore")
+    backup, restore = (text for _, language, text in blocks("docs/backup.md") if language == "sh")
     m.sh(backup, "the backup")
 
     m.replace("/var/backups")

@@ -41,7 +41,7 @@ def test_page_recipes(lab: Lab) -> None:
     write("/usr/sbin/sendmail", f"#!/bin/sh\ncat >{m.home}/mail\n", 0o755)
     m.sh("quorate org add acme\nsystemd-analyze verify /etc/systemd/system/quorate-report.timer\nquorate-report", "the report")
     mail = email.message_from_string(read(m.home + "/mail"))
-    check(mail["To"] == "ops@acme.example" and mail["Subject"].startswith("Availability in 2"), str(mail))
+    check(mail["To"] == "ops@acme.example" and mail["Subject"].startswith("Availability in 2") and str(mail.get_payload()).strip(), str(mail))
 
 
 @needs("slow", seconds=10)

@@ -20,6 +20,7 @@
 #include "proto/monitor/monitor_internal.h"
 #include "proto/options/monitor_options.h"
 #include "quorate/reason.h"
+#include "tests/unit/reason_remedies.h"
 #include "tests/unit/file_schema.h"
 #include "tests/unit/generate_kit.h"
 
@@ -271,52 +272,14 @@ static void man_japanese(struct buf *page, const char *text)
 	say(page, "\n");
 }
 
-/* What somebody can do who sees a reason, where the sentence does not say it. */
-static const char *const advice[REASON_COUNT] = {
-	[REASON_DNS_NXDOMAIN] = "If the name must not exist, expect this: expect.rcode: [NXDOMAIN]",
-	[REASON_DNS_FORBIDDEN_ADDRESS] =
-		"The target redirects there by mistake, or somebody tries to reach your network. "
-		"If the address is meant to be checked, allow it in the probes' configuration",
-	[REASON_DNS_UNREACHABLE] =
-		"Check that the name server is running, and that no firewall blocks port 53",
-	[REASON_DNS_TRUNCATED] = "Open port 53 of the name server for TCP as well",
-	[REASON_DNS_BAD_RESPONSE] = "Something between probe and name server alters the responses",
-	[REASON_TCP_SERVICE_REFUSED] =
-		"It may be overloaded, or its list of blocked networks has the probe's address",
-	[REASON_TLS_CLIENT_CERTIFICATE] =
-		"Checks have no client certificate: let the server accept the probes without one",
-	[REASON_TLS_EXPIRED] = "Renew the certificate, and let the server load the new one",
-	[REASON_TLS_WRONG_NAME] = "Get a certificate that lists this name",
-	[REASON_TLS_SELF_SIGNED] = "Use a certificate of a known issuer, or let the probe trust "
-				   "this one: SSL_CERT_FILE in its environment",
-	[REASON_TLS_UNKNOWN_ISSUER] = "Let the probe trust the issuer: /etc/ssl/certs, or "
-				      "SSL_CERT_FILE in its environment",
-	[REASON_TLS_INCOMPLETE_CHAIN] = "Configure the intermediate certificate on the server. "
-					"Browsers may hide this fault, other clients fail",
-	[REASON_TLS_WEAK] = "Replace the certificate that has an RSA key below 2048 bits, another "
-			    "key below 224 bits, or a signature with SHA-1 or MD5",
-	[REASON_TLS_REVOKED] = "Its issuer has revoked the certificate: get another one",
-	[REASON_TLS_OLD_VERSION] = "Enable TLS 1.2 or newer on the server",
-	[REASON_INTERNAL_PERMISSION] = "quorate-probe doctor says what to set, usually for pings",
-	[REASON_INTERNAL_POLICY] =
-		"The probe's configuration does not allow it: allow, ports, types or "
-		"methods in probe.yml",
-	[REASON_INTERNAL_UNSUPPORTED] = "Upgrade the probe",
-	[REASON_INTERNAL_OVERLOAD] = "The probe's machine is overloaded or was frozen: give it "
-				     "fewer monitors or more processor time",
-	[REASON_INTERNAL_CLOCK] = "Enable clock synchronization on the probe's machine",
-	[REASON_INTERNAL_SELF_TEST] =
-		"Its anchors or its control query fail: check the probe's own network",
-};
-
 static void man_reasons(struct buf *page)
 {
 	for (int i = 0; i < REASON_COUNT; i++) {
 		enum reason r = (enum reason)i;
 		say(page, ".TP\n.BR %s \" (%s)\"\n", reason_code(r), class_names[reason_class(r)]);
 		man_sentence(page, "", reason_text_en(r));
-		if (advice[i])
-			man_sentence(page, "", advice[i]);
+		if (reason_remedies[i])
+			man_sentence(page, "", reason_remedies[i]);
 		say(page, ".br\n");
 		man_japanese(page, reason_text_ja(r));
 	}

@@ -18,6 +18,7 @@
 #include "proto/base/text.h"
 #include "proto/monitor/monitor_internal.h"
 #include "tests/unit/generate_kit.h"
+#include "tests/unit/reason_remedies.h"
 
 #include <ctype.h>
 
@@ -134,6 +135,27 @@ static void monitor_options_page(struct buf *page)
 	}
 	say(page, "\n");
 	key_sections(page, &monitor_schema);
+}
+
+/* Each code has a heading, so that a search finds it. */
+static void reasons_page(struct buf *page)
+{
+	static const char *const titles[] = {[REASON_CLASS_DOWN] = "The target fails",
+		[REASON_CLASS_WARNING] = "A threshold is crossed",
+		[REASON_CLASS_INTERNAL] = "The probe cannot check"};
+
+	for (size_t class = REASON_CLASS_DOWN; class < ARRAY_LEN(titles); class++) {
+		say(page, "## %s\n\n", titles[class]);
+		for (enum reason r = 0; r < REASON_COUNT; r++) {
+			if (reason_class(r) != class)
+				continue;
+			say(page, "### %s\n\n%c", reason_code(r), toupper(*reason_text_en(r)));
+			escaped(page, reason_text_en(r) + 1);
+			say(page, ".%s", reason_remedies[r] ? " " : "");
+			escaped(page, reason_remedies[r]);
+			say(page, "%s\n\n", reason_remedies[r] ? "." : "");
+		}
+	}
 }
 
 static void coordinator_page(struct buf *page)
@@ -480,6 +502,7 @@ static void the_references_are_current(void **state UNUSED)
 {
 	static const struct part parts[] = {
 		REFERENCE("monitor-options.md", monitor_options_page),
+		REFERENCE("reasons.md", reasons_page),
 		REFERENCE("coordinator-config.md", coordinator_page),
 		REFERENCE("probe-config.md", probe_page),
 		REFERENCE("metrics.md", metrics_page),
