@@ -7,6 +7,7 @@
 #include "coordinator/alerts/causes.h"
 #include "coordinator/alerts/companions.h"
 #include "coordinator/alerts/episodes.h"
+#include "coordinator/explain/alert_paths.h"
 #include "coordinator/messages/cause.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
@@ -152,6 +153,7 @@ void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths)
 	if (!alert)
 		return;
 	json_block_set(&alert->doc.paths, paths);
+	(void)json_block_take(&alert->doc.paths, alert_paths_load(&alert->doc));
 	alert_save(a, alert);
 }
 

@@ -6,6 +6,7 @@
 #include "coordinator/alerts/internal.h"
 
 #include "coordinator/alerts/causes.h"
+#include "coordinator/explain/alert_paths.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/messages/outage_facts.h"
 #include "proto/base/clock.h"
@@ -245,6 +246,8 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 	set_block(&doc->monitors, f->monitors);
 	set_block(&doc->votes, f->votes);
 	set_diagnosis(doc, f);
+	if (doc->paths.text) /* the new reason may name a router */
+		(void)json_block_take(&doc->paths, alert_paths_load(doc));
 	if (!doc->votes.text) /* an alert about a probe has no votes */
 		json_block_take(&doc->votes, json_array());
 	free(doc->url);

@@ -383,6 +383,7 @@ json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert))
 		json_array_append_new(list, shown);
 	}
 	json_object_set_new(out, "alerts", list);
+	json_object_del(out, "path");
 	if (traits)
 		json_object_set_new(out, "in_common", without_addresses(traits));
 	if (json_object_get(data, "changes"))

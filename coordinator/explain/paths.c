@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/explain/paths.h"
 
+#include "coordinator/explain/path_shape.h"
 #include "coordinator/explain/stop_words.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -79,7 +80,8 @@ static const char *last_router(const json_t *path, const json_t *other)
 static bool end_together(const json_t *failing, const json_t *passing)
 {
 	const char *a = last_router(failing, NULL), *b = last_router(passing, NULL);
-	return !reaches(passing) && a != NULL && b != NULL && strcmp(a, b) == 0;
+	return !reaches(passing) && a != NULL && b != NULL && strcmp(a, b) == 0 &&
+	       !path_shape_is_local(failing);
 }
 
 static const char *finding_of(const json_t *failing, const json_t *passing)
@@ -91,9 +93,15 @@ static const char *finding_of(const json_t *failing, const json_t *passing)
 		return uses_tcp(failing) ? "unclear" : "reached";
 	if (last_router(failing, NULL) == NULL)
 		return "silent";
-	if (passing == NULL || end_together(failing, passing))
+	if (passing == NULL || end_together(failing, passing) || path_shape_is_local(failing))
 		return "unclear";
-	return last_router(failing, passing) != NULL ? "common" : "apart";
+	const char *common = last_router(failing, passing);
+
+	if (common == NULL)
+		return "apart";
+	/* The bridges of two containers have the same address, but are not the same router. */
+	return path_shape_is_local_hop(failing, path_place_of(failing, common)) ? "unclear"
+										: "common";
 }
 
 /* How far packets of the failing probe get beyond COMMON, which may be NULL. The caller frees
@@ -101,7 +109,15 @@ static const char *finding_of(const json_t *failing, const json_t *passing)
 static char *end_of(const json_t *failing, const char *common)
 {
 	const char *last = last_router(failing, NULL), *probe = member_text(failing, "probe");
+	const struct path_loop loop = path_shape_find_loop(failing);
 
+	if (loop.router[0] != NULL) {
+		char *words = mem_printf("from %s, ", probe);
+		stop_words_add_loop(&words, &loop, false);
+		return words;
+	}
+	if (path_shape_is_local(failing))
+		return mem_printf("the trace of %s sees nothing beyond its own network", probe);
 	if (common != NULL && strcmp(common, last) == 0)
 		return mem_printf("no later hop responds to %s", probe);
 	return mem_printf("the last hop that responds to %s is %s (hop %zu)", probe, last,
@@ -122,6 +138,8 @@ static char *words_of(const char *finding, const json_t *failing, const json_t *
 	if (strcmp(finding, "silent") == 0)
 		return mem_printf("no router responds to %s", a);
 	common = passing != NULL ? last_router(failing, passing) : NULL;
+	if (strcmp(finding, "unclear") == 0 && passing != NULL && !end_together(failing, passing))
+		return end_of(failing, NULL);
 	if (strcmp(finding, "unclear") == 0 && passing != NULL)
 		return mem_printf("the paths of %s and %s end at the same router, %s: they do not "
 				  "show the fault",
@@ -169,12 +187,16 @@ static void add_comparison(char **words, const json_t *paths, bool ja)
 
 void paths_set_stop(json_t *paths, enum notification_language language)
 {
-	char *words = stop_words(paths, NULL, language);
-
-	if (!words)
+	if (!path_is_complete_tcp(json_object_get(paths, "failing")))
 		return;
+	char *words = stop_words(paths, NULL, language);
+	bool is_conclusive = words != NULL;
+
+	if (!is_conclusive)
+		words = stop_words_inconclusive(paths, language);
 	json_object_set_new(paths, "stop", json_string(words));
-	add_comparison(&words, paths, language == NOTIFICATION_JAPANESE);
+	if (is_conclusive)
+		add_comparison(&words, paths, language == NOTIFICATION_JAPANESE);
 	json_object_set_new(paths, "words", json_string(words));
 	free(words);
 }

@@ -19,7 +19,9 @@ struct sighting {
 	enum trace_ping ping;
 	const char *last; /* the last hop that responds; NULL: none does */
 	size_t hop[2];    /* its distance from each probe */
-	bool is_endless;  /* the trace has used up its hops, as in a routing loop */
+	bool is_endless;  /* the trace has used up its hops */
+	bool is_local;    /* only routers of the probe's own network respond */
+	struct path_loop loop;
 };
 
 static struct sighting sighting_of(const json_t *path)
@@ -43,15 +45,44 @@ static struct sighting sighting_of(const json_t *path)
 		n--;
 	/* A router that rejects a packet has already responded to the one before it. */
 	s.hop[0] = s.hop[1] = s.last ? path_place_of(path, s.last) : 0;
-	s.is_endless = s.outcome == TRACE_SILENT && n == TRACE_HOPS_MAX;
+	if (s.ping == TRACE_PING_SILENT && path_shape_is_local(path))
+		s.ping = TRACE_PING_UNKNOWN;
+	if (s.outcome != TRACE_SILENT)
+		return s;
+	s.loop = path_shape_find_loop(path);
+	s.is_local = !s.loop.router[0] && s.last && path_shape_is_local(path);
+	s.is_endless = !s.loop.router[0] && !s.is_local && n == TRACE_HOPS_MAX;
+	if (s.loop.router[0] || s.is_local)
+		s.last = NULL;
+	if (s.loop.router[0])
+		s.ping = TRACE_PING_UNKNOWN;
 	return s;
+}
+
+/* Whether PATH is a complete trace by TCP that agrees with REPORTED, which may be NULL. */
+static bool is_describable(const json_t *path, const json_t *reported)
+{
+	if (!path_is_complete_tcp(path))
+		return false;
+	const char *router = member_text(reported, "by");
+	struct sighting s = sighting_of(path);
+
+	if (!router || s.outcome == TRACE_OPEN || s.outcome == TRACE_REFUSED)
+		return true;
+	if (s.loop.router[0] || s.is_endless)
+		return path_place_of(path, router) > 0;
+	/* After an expired TTL, a short trace would make the loop look like a silent host. */
+	return text_same(s.last, router) &&
+	       !text_same(member_text(reported, "reason"), reason_code(REASON_L3_TTL_EXCEEDED));
 }
 
 static bool agree(const struct sighting *a, const struct sighting *b)
 {
 	return text_same(a->address, b->address) && a->port == b->port &&
 	       a->outcome == b->outcome && a->ping == b->ping && text_same(a->last, b->last) &&
-	       a->is_endless == b->is_endless;
+	       a->is_endless == b->is_endless && a->is_local == b->is_local &&
+	       text_same(a->loop.router[0], b->loop.router[0]) &&
+	       text_same(a->loop.router[1], b->loop.router[1]);
 }
 
 static bool leads_to(const struct sighting *s, const char *endpoint)
@@ -81,6 +112,16 @@ static void add_last_hop(char **words, const struct sighting *s, bool ja)
 			s->hop[0], s->hop[1]);
 }
 
+void stop_words_add_loop(char **words, const struct path_loop *loop, bool ja)
+{
+	mem_append(words, ja ? "パケットが %s" : "the packets go in a loop through %s",
+		loop->router[0]);
+	if (loop->router[1])
+		mem_append(words, ja ? " と %s" : " and %s", loop->router[1]);
+	if (ja)
+		mem_append(words, " を通ってループしています");
+}
+
 static void add_silence(char **words, const struct sighting *s, bool ja)
 {
 	static const char *const before_port[][2] = {
@@ -88,7 +129,12 @@ static void add_silence(char **words, const struct sighting *s, bool ja)
 		[TRACE_PING_RESPONDS] = {"responds to ping, but not", " ping に応答しますが、"},
 		[TRACE_PING_SILENT] = {"responds neither to ping nor", " ping に応答せず、"}};
 
-	if (!s->last) {
+	if (s->is_local) {
+		mem_append(words,
+			ja ? "プローブ側のネットワークより先が見えないため、場所は不明です"
+			   : "the place is unknown, because the trace sees nothing beyond the "
+			     "probe's own network");
+	} else if (!s->last) {
 		mem_append(words, ja ? "応答するルーターがありません" : "no router responds");
 	} else if (s->is_endless) {
 		mem_append(words,
@@ -133,7 +179,9 @@ static void add_sentence(char **words, const struct sighting *s, bool names_addr
 	if (**words)
 		mem_append(words, ja ? "。" : ". ");
 	add_origin(words, s, names_address, ja);
-	if (s->outcome == TRACE_SILENT)
+	if (s->loop.router[0])
+		stop_words_add_loop(words, &s->loop, ja);
+	else if (s->outcome == TRACE_SILENT)
 		add_silence(words, s, ja);
 	else if (s->outcome == TRACE_OPEN)
 		mem_append(words,
@@ -171,12 +219,19 @@ static int merge(struct sighting s[2], const json_t *first, const json_t *second
 char *stop_words(const json_t *paths, const char *known, enum notification_language language)
 {
 	const json_t *first = json_object_get(paths, "failing"),
-		     *second = json_object_get(paths, "also_failing");
+		     *second = json_object_get(paths, "also_failing"),
+		     *reported = json_object_get(paths, "reported");
 
-	if (!path_is_complete_tcp(first))
+	if (!is_describable(second, reported))
+		second = NULL;
+	if (!is_describable(first, reported)) {
+		first = second;
+		second = NULL;
+	}
+	if (!first)
 		return NULL;
 	struct sighting s[2] = {sighting_of(first), sighting_of(second)};
-	int n = path_is_complete_tcp(second) ? merge(s, first, second) : 1;
+	int n = second ? merge(s, first, second) : 1;
 	bool names_address =
 		!text_same(s[0].address, s[n - 1].address) || (known && !leads_to(&s[0], known));
 	char *words = mem_strdup("");
@@ -184,4 +239,13 @@ char *stop_words(const json_t *paths, const char *known, enum notification_langu
 	for (int i = 0; i < n; i++)
 		add_sentence(&words, &s[i], names_address, language == NOTIFICATION_JAPANESE);
 	return words;
+}
+
+char *stop_words_inconclusive(const json_t *paths, enum notification_language language)
+{
+	return mem_printf(
+		language == NOTIFICATION_JAPANESE
+			? "%s が通知したエラーがトレースに現れないため、場所は特定できません"
+			: "the trace is inconclusive: it lacks the error that %s reported",
+		value_text(paths, "reported.by", "?"));
 }

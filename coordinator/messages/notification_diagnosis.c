@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/messages/notification_diagnosis.h"
 
+#include "coordinator/explain/alert_paths.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/change_words.h"
 #include "coordinator/explain/paths.h"
@@ -55,12 +56,6 @@ static char *list_changes(const struct notification *n, const json_t *changes)
 	return list;
 }
 
-void notification_add_shared_changes(struct notification *n)
-{
-	add_optional_row(
-		n, LABEL_CHANGES, list_changes(n, json_object_get(n->event.data, "changes")));
-}
-
 /* The reason of a regional alert only names its regions, so this takes the error from their
  * votes. */
 static char *regional_error(const struct notification *n)
@@ -101,35 +96,57 @@ static bool has_traced_region_recovered(const struct alert *alert, const json_t 
 
 /* The traces are from the start of the outage, and do not describe another error, or other
  * regions. */
-static char *describe_path_end(const struct notification *n)
+char *notification_path_end(
+	const struct alert *alert, const char *known, enum notification_language language)
 {
-	const struct alert *alert = &n->event.alert;
-
-	if (n->is_short || n->for_customer || !alert->reason.code ||
+	if (!alert->paths.text || !alert->reason.code ||
 		!paths_can_locate(reason_find(alert->reason.code)))
 		return NULL;
-	json_t *paths = json_block_load(&alert->paths),
-	       *observed = paths ? json_block_load(&alert->observed) : NULL;
+	json_t *paths = alert_paths_load(alert);
 	char *words = has_traced_region_recovered(alert, paths)
 			      ? NULL
-			      : stop_words(paths, member_text(observed, "address"), n->language);
+			      : stop_words(paths, known, language);
 
-	/* The fault may have moved since, while the error has stayed the same. */
-	if (words)
-		mem_append(&words, "%s",
-			is_japanese(n) ? "（障害の発生時）" : " (at the start of the outage)");
-	json_decref(observed);
 	json_decref(paths);
 	return words;
 }
 
+/* Takes ownership of WORDS, which may be NULL. ALERTS OF a digest have them; 0: it is one alert. */
+static void add_path_end(struct notification *n, char *words, long long alerts, long long of)
+{
+	if (!words)
+		return;
+	/* The fault may have moved since, while the error has stayed the same. */
+	mem_append(
+		&words, "%s", is_japanese(n) ? "（障害の発生時" : " (at the start of the outage");
+	if (of > 1)
+		mem_append(&words, is_japanese(n) ? "、%lld件／%lld件" : "; %lld of %lld alerts",
+			alerts, of);
+	mem_append(&words, "%s", is_japanese(n) ? "）" : ")");
+	add_optional_row(n, LABEL_PATH, words);
+}
+
+void notification_add_shared_findings(struct notification *n)
+{
+	const json_t *path = json_object_get(n->event.data, "path");
+
+	add_optional_row(
+		n, LABEL_CHANGES, list_changes(n, json_object_get(n->event.data, "changes")));
+	add_path_end(n, mem_strdup(member_text(path, is_japanese(n) ? "ja" : "words")),
+		value_int(path, "alerts", 0), value_int(path, "of", 0));
+}
+
 void notification_add_findings(struct notification *n)
 {
-	json_t *changes = json_block_load(&n->event.alert.changes);
+	const struct alert *alert = &n->event.alert;
+	json_t *changes = json_block_load(&alert->changes),
+	       *observed = json_block_load(&alert->observed);
+	const char *address = member_text(observed, "address");
 
 	add_optional_row(n, LABEL_ERROR, regional_error(n));
 	add_optional_row(n, LABEL_CHANGES, list_changes(n, changes));
-	add_optional_row(n, LABEL_PATH, describe_path_end(n));
+	add_path_end(n, notification_path_end(alert, address, n->language), 0, 0);
+	json_decref(observed);
 	json_decref(changes);
 }
 

@@ -14,8 +14,11 @@
 void notification_add_findings(struct notification *n);
 /* Adds the regions that do not fail. The alert of N is open. */
 void notification_add_other_regions(struct notification *n);
-/* Adds the changes that the alerts of the digest N share. */
-void notification_add_shared_changes(struct notification *n);
+/* Adds the changes and the trace that the alerts of the digest N share. */
+void notification_add_shared_findings(struct notification *n);
+/* Where the connections of ALERT stop, as stop_words() says it. NULL: no trace applies any more. */
+char *notification_path_end(
+	const struct alert *alert, const char *known, enum notification_language language);
 /* The failing regions of ALERT, as text that the caller frees; NULL: it does not list them. */
 char *notification_failing_regions(const struct alert *alert);
 /* The number of these regions; 0: ALERT does not list them. */

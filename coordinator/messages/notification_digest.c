@@ -519,7 +519,7 @@ void notification_describe_digest(struct notification *n)
 	n->url_label = notification_labels[LABEL_LIST][n->language];
 	notification_add_causes(n);
 	add_common(n, data, n->for_customer);
-	notification_add_shared_changes(n);
+	notification_add_shared_findings(n);
 	add_certificates(n, data);
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		add_part(n, data, &parts[i]);

@@ -140,6 +140,7 @@ const struct stored_field stored_fields[] = {
 	{STORE_ALERT_KIND, "regions", SINCE_ANY},
 	{STORE_ALERT_KIND, "changes", SINCE_ANY},
 	{STORE_ALERT_KIND, "paths.stop", SINCE_ANY},
+	{STORE_ALERT_KIND, "paths.reported", SINCE_ANY},
 	{STORE_ALERT_KIND, "paths.also_failing", SINCE_ANY},
 	{STORE_ALERT_KIND, "paths.failing.port", SINCE_ANY},
 	{STORE_ALERT_KIND, "paths.failing.outcome", SINCE_ANY},

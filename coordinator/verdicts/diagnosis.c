@@ -238,6 +238,17 @@ static enum sight sight_of(const struct witness *one, int64_t began_at_ms)
 		       : SIGHT_PENDING;
 }
 
+bool diagnosis_voter_works(const struct watched_monitor *wd, int i)
+{
+	struct witness all[VOTERS_MAX];
+	size_t n = list_witnesses(wd, all);
+
+	for (size_t k = 0; k < n; k++)
+		if (all[k].voter == &wd->w->voter[i])
+			return sight_of(&all[k], outage_began_at(wd->w, all, n)) == SIGHT_WORKS;
+	return false;
+}
+
 json_t *diagnosis_regions(const struct watched_monitor *wd, enum alert_kind kind)
 {
 	static const char *const lists[] = {

@@ -27,6 +27,8 @@ struct watched_monitor;
 void diagnosis_add_result(
 	struct watched_monitor *wd, int i, const struct result *r, const struct vote *vote);
 void diagnosis_clear(struct watched_monitor *wd, struct diagnosis *d);
+/* Whether the voter I has a successful check that began after the outage did. */
+bool diagnosis_voter_works(const struct watched_monitor *wd, int i);
 /*
  * The members "regions" and "changes" for the open alert of KIND, as new references. An empty value
  * removes the member, and NULL keeps it as it is.

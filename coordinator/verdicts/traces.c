@@ -9,6 +9,7 @@
  */
 #include "coordinator/verdicts/internal.h"
 
+#include "coordinator/explain/path_shape.h"
 #include "coordinator/explain/paths.h"
 #include "coordinator/verdicts/compact_result.h"
 #include "proto/base/clock.h"
@@ -142,7 +143,8 @@ static json_t *path_json(const struct probe *probe, const struct trace *t, int64
 		return path;
 	json_object_set_new(path, "port", json_integer(t->port));
 	json_object_set_new(path, "outcome", json_string(trace_outcome_names[t->outcome]));
-	if (t->ping != TRACE_PING_UNKNOWN)
+	if (t->ping == TRACE_PING_RESPONDS ||
+		(t->ping == TRACE_PING_SILENT && !path_shape_is_local(path)))
 		json_object_set_new(
 			path, "responds_to_ping", json_boolean(t->ping == TRACE_PING_RESPONDS));
 	return path;
@@ -267,13 +269,16 @@ static const struct probe *probe_with_vote(
 		       : NULL;
 }
 
-/* Returns the first failing (DOWN) or passing voter that can trace by ICMP, or NULL. */
+/*
+ * Returns the first failing (DOWN) or passing voter that can trace by ICMP, or NULL. A success from
+ * before the outage does not show that the probe still reaches the target.
+ */
 static const struct probe *find_pinging_probe(
 	const struct watched_monitor *wd, const json_t *votes, bool down)
 {
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		const struct probe *probe = probe_with_vote(wd, votes, i, down);
-		if (probe && probe->announced.traces)
+		if (probe && probe->announced.traces && (down || diagnosis_voter_works(wd, i)))
 			return probe;
 	}
 	return NULL;

@@ -16,7 +16,8 @@ UNPRIVILEGED = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"]
 
 
 def forward(*prefix: str) -> None:
-    run(*prefix, "sh", "-c", "cd /proc/sys/net; echo 1 >ipv4/ip_forward; echo 0 >ipv4/icmp_ratemask")
+    """Makes a router, which limits its ICMP errors as Linux does by default."""
+    run(*prefix, "sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward")
 
 
 class Behind:
@@ -39,7 +40,7 @@ class Behind:
     def add_ipv6(self, sites: list[NetworkSite]) -> None:
         """Gives the server TARGET6. The core must be the first site of the network."""
         for prefix in ([], self.core.prefix):
-            run(*prefix, "sh", "-c", "cd /proc/sys/net/ipv6; echo 1 >conf/all/forwarding; echo >icmp/ratemask")
+            run(*prefix, "sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/all/forwarding")
         wires = [([], site.wire, site, f"fd00:77:{site.wire[1:]}") for site in (self.core, *sites)]
         for prefix, wire, site, net in (*wires, (self.core.prefix, "far", self.far, "fd00:78")):
             # A router solicits its neighbours from a link-local address, which must not be tentative.
@@ -80,24 +81,20 @@ def test_traces(lab: Lab) -> None:
     lab.wait_settled(c)
     pinging = {"regions": ["tokyo", "frankfurt"], "quorum": {"seats": 2, "rounds": 2, "gap": "500ms"}}
     monitors: dict[str, Any] = {"host": ("tcp", "10.78.0.3:80", pinging), "ipv6": ("tcp", f"[{TARGET6}]:80", pinging), "port": ("tcp", f"{TARGET}:80", pinging),
-                                "most": ("tcp", f"{TARGET}:81", {"quorum": {"seats": 3, "rounds": 2, "gap": "500ms", "dispute": "0s"}}),
+                                "most": ("tcp", f"{TARGET}:81", {"interval": "5s", "quorum": {"seats": 3, "rounds": 2, "gap": "500ms", "dispute": "0s"}}),
                                 "one": ("tcp", f"{TARGET}:82", {}), "ping": ("ping", TARGET, pinging)}
     for name, (kind, target, more) in monitors.items():
         lab.monitor(c, name, kind, target, **more)
     for name in monitors:
         lab.wait_state(c, name, "up", 40)
         lab.wait_all_votes(c, name)
-    behind.filter("ip daddr 10.78.0.3 drop", "tcp dport 80 drop", f"ip saddr {sites['virginia'].address} tcp dport 82 drop",
-                  f"ip saddr != {sites['frankfurt'].address} tcp dport 81 reject with icmp type admin-prohibited")
+    behind.filter("ip daddr 10.78.0.3 drop", "tcp dport 80 drop", f"ip saddr {sites['virginia'].address} tcp dport 82 drop")
 
     core = f"the last router that responds is {behind.core.address} (hop 2); the host"
     for name, words in (("host", f"{core} responds neither to ping nor on port 80"), ("port", f"{core} responds to ping, but not on port 80"),
                         ("ipv6", f"the last router that responds is {CORE6} (hop 2); the host responds to ping, but not on port 80")):
         stop = traced_alert(c, name)["paths"]["stop"]
         check(stop in (f"from tokyo and frankfurt, {words}", f"from frankfurt and tokyo, {words}"), f"{name}: {stop}")
-    stop = traced_alert(c, "most")["paths"]["stop"]
-    rejects = f'{behind.core.address} (hop 2) rejects connections to port 81 as "administratively prohibited"'
-    check(f"tokyo, {rejects}; the host responds to ping" in stop and f"virginia, {rejects}" in stop and stop.count("ping") == 1, f"two regions: {stop}")
 
     alert = traced_alert(c, "one", "regional")
     paths = alert["paths"]
@@ -115,6 +112,11 @@ def test_traces(lab: Lab) -> None:
 
     page = wait_for(lambda: next((d.body.decode() for d in pager.deliveries if d.json["priority"] == 5), None), "the page", 60)
     check("Where it stops: from " in page, f"the page: {page}")
+
+    behind.filter(f"ip saddr != {sites['frankfurt'].address} tcp dport 81 reject with icmp type admin-prohibited")
+    stop = traced_alert(c, "most")["paths"]["stop"]
+    rejects = f'{behind.core.address} (hop 2) rejects connections to port 81 as "administratively prohibited"'
+    check(f"tokyo, {rejects}; the host responds to ping" in stop and f"virginia, {rejects}" in stop and stop.count("ping") == 1, f"two regions: {stop}")
 
     behind.cut(sites["tokyo"])
     paths = traced_alert(c, "ping", "regional")["paths"]
@@ -135,6 +137,37 @@ def host_behind_routers(network: Any, n: int) -> NetworkSite:
         near.run("ip", "route", "add", "10.78.0.0/16", "via", f"10.78.{left}.2")
         near = far
     return near
+
+
+@needs("netns", seconds=40)
+def test_traces_misleading(lab: Lab) -> None:
+    """The last hop of a trace is not where connections stop: in a loop, behind a router that sends no errors to traces, and without any ICMP."""
+    network = Network(lab)
+    behind, site = Behind(lab, network), network.site("tokyo")
+    c = lab.coordinator(**ipc(lab, "traces")).start()
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", prefix=site.prefix, allow=["10.78.0.0/24"]).start())
+    lab.wait_settled(c)
+
+    def stop_of(address: str) -> str:
+        lab.monitor(c, address, "tcp", f"{address}:80", interval="10s")
+        return str(traced_alert(c, address)["paths"]["stop"])
+
+    # A router that has spent its errors on the checks has none left for a trace, whose TTLs are small.
+    behind.core.run("nft", "add table inet spent; add chain inet spent in { type filter hook prerouting priority 0; };"
+                           "add rule inet spent in ip daddr 10.78.0.4 ip ttl <= 30 drop")
+    behind.filter("ip daddr 10.78.0.4 reject with icmp type host-unreachable")
+    equal(stop_of("10.78.0.4"), f"the trace is inconclusive: it lacks the error that {behind.core.address} reported", "a router without errors")
+
+    behind.core.run("ip", "route", "add", "10.78.0.5", "via", behind.core.address[:-1] + "1")
+    stop = stop_of("10.78.0.5")
+    check(stop.startswith("from tokyo, the packets go in a loop through ") and behind.core.address in stop and "host" not in stop, f"a loop: {stop}")
+
+    behind.filter(f"ip daddr {TARGET} tcp dport 80 drop")
+    run("nft", "add table inet cloud; add chain inet cloud way { type filter hook forward priority 0; }; add rule inet cloud way ip protocol icmp drop")
+    equal(stop_of(TARGET), "from tokyo, the place is unknown, because the trace sees nothing beyond the probe's own network; the host does not respond on port 80",
+          "a network without ICMP")
+    equal(traced_alert(c, TARGET)["paths"]["failing"].get("responds_to_ping"), None, "the ping that could not leave")
 
 
 class Syns:

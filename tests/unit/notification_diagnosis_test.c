@@ -23,7 +23,7 @@
 #define HOSTILE  "{'what':'redirect','to':'https://x.example/<!channel>@everyone'," IN_TWO "}"
 #define EDITED   "{'what':'edit','options':['timeout'],'before_ms':5000," IN_TWO "}"
 #define RESPONSE "'observed':{'body_excerpt':'pool <!here> exhausted','response_headers':[{'name':'Via','value':'1.1 inner'},{'name':'X-Served-By','value':'inner-3'},{'name':'X-Cache','value':'MISS from inner'},{'name':'Cache-Status','value':'inner; hit'},{'name':'CF-Ray','value':'8f1-NRT'}]}"
-#define PATHS    "'paths':{'failing':{'probe':'tokyo-1','region':'tokyo','address':'192.0.2.1','port':443,'hops':[{'address':'<!here>@everyone'}]}}"
+#define PATHS    "'paths':{'failing':{'probe':'tokyo-1','region':'tokyo','address':'192.0.2.1','port':443,'hops':[{'address':'198.18.0.1'},{'address':'<!here>@everyone'}]}}"
 #define OTHER_ROWS \
 	"'reason':{'code':'tcp.timeout'}," PATHS "," \
 	"'kind':'regional','organization':'acme','url':'https://q.example/alerts/K7F-2QX','holds_back':['wiki'],'certificate':{'name':'c'}," \
@@ -38,6 +38,7 @@ static const struct sample plain = {STATUS_503, TWO_DOWN},
 	timed_out = {"down", "tcp.timeout", "no response", TWO_DOWN},
 	traced = {"down", "tcp.timeout", "no response", TWO_DOWN ",'observed':{'address':'192.0.2.1:443'}," PATHS},
 	traced_elsewhere = {"down", "tcp.timeout", "no response", TWO_DOWN ",'observed':{'address':'192.0.2.2:443'}," PATHS},
+	contradicted = {"down", "l3.prohibited", "192.0.2.1:443: rejected, reported by 198.18.9.2", TWO_DOWN "," PATHS},
 	traced_earlier = {STATUS_503, TWO_DOWN "," PATHS},
 	regional = {"regional", "http.status", "down only as seen from tokyo",
 		"'votes':[{'region':'tokyo','verdict':'down','fate':'counted','reason':'http.status','detail':'status 502, expected 200'}]"};
@@ -102,6 +103,7 @@ static void each_reader_gets_its_rows(void **state UNUSED)
 		{&traced_elsewhere, OPENED, {0}, "\nWhere it stops: from tokyo to 192.0.2.1, ",
 			NULL},
 		{&traced_earlier, OPENED, {0}, NULL, "Where it stops"},
+		{&contradicted, OPENED, {0}, "reported by 198.18.9.2", "Where it stops"},
 		{&traced, RECOVERED, {0}, NULL, "Where it stops"},
 		{&traced, OPENED, {.audience = NOTIFICATION_FOR_CUSTOMERS}, NULL, "router"},
 		{&still_stops, OPENED, {0}, "Where it stops: from tokyo", NULL},
@@ -254,6 +256,34 @@ static void a_digest_states_a_shared_change_once(void **state UNUSED)
 	}
 }
 
+static void a_digest_states_a_shared_trace_once(void **state UNUSED)
+{
+	const struct {
+		const struct sample *alert[3];
+		struct notification_style style;
+		const char *present, *absent;
+	} table[] = {
+		{{&traced, &timed_out, &traced_elsewhere}, {0},
+			"\nWhere it stops: from tokyo to 192.0.2.1, the last router ", NULL},
+		{{&still_stops, &traced, &traced}, {0},
+			" on port 443 (at the start of the outage; 2 of 3 alerts)\n", "10.0.0.12"},
+		{{&traced, &traced, &traced}, {.language = NOTIFICATION_JAPANESE},
+			"（障害の発生時、3件／3件）", "router"},
+		{{&traced, &traced, &traced}, {.audience = NOTIFICATION_FOR_CUSTOMERS}, NULL,
+			"router"},
+		{{&traced, &still_stops, &plain}, {0}, NULL, "Where it stops"},
+		{{&traced, &traced_earlier, &contradicted}, {0}, NULL, "Where it stops"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		json_t *messages[3];
+		for (size_t k = 0; k < 3; k++)
+			messages[k] = message_of(table[i].alert[k], events);
+		assert_text(chat(digest_of(messages, 3), table[i].style, &chat_plain),
+			table[i].present, table[i].absent);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -264,6 +294,7 @@ int main(void)
 		cmocka_unit_test(all_rows_fit),
 		cmocka_unit_test(the_link_survives_every_limit),
 		cmocka_unit_test(a_digest_states_a_shared_change_once),
+		cmocka_unit_test(a_digest_states_a_shared_trace_once),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -52,7 +52,14 @@ static void test_findings(void **state UNUSED)
 			"10.0.9.1",
 			"10.0.9.1 (hop 3 of a, hop 1 of b); the last hop that responds to a is "
 			"10.0.3.1 (hop 5)"},
-		{"10.0.1.1", "10.0.2.1 192.0.2.1 !", "apart", NULL, "no router in common"},
+		{"10.0.1.1 10.0.3.1", "10.0.2.1 192.0.2.1 !", "apart", NULL, "no router in common"},
+		/* the bridges of two containers */
+		{"172.17.0.1", "172.17.0.1", "unclear", NULL,
+			"the trace of a sees nothing beyond its own network"},
+		{"172.17.0.1 10.0.3.1", "172.17.0.1 192.0.2.1 !", "unclear", NULL,
+			"the last hop that responds to a is 10.0.3.1 (hop 2)"},
+		{"10.0.1.1 10.0.8.1 10.0.9.1 10.0.8.1 * * 10.0.9.1", NULL, "unclear", NULL,
+			"from a, the packets go in a loop through 10.0.8.1 and 10.0.9.1"},
 		{"10.0.1.1 192.0.2.1 !", "10.0.2.1 192.0.2.1 !", "reached", NULL,
 			"pings of a reach the target"},
 		{"192.0.2.1 !", "192.0.2.1 !", "reached", NULL, "pings of a reach the target"},
@@ -61,7 +68,7 @@ static void test_findings(void **state UNUSED)
 		/* the target answers no pings at all */
 		{"10.0.1.1 10.0.9.1", "10.0.2.1 10.0.9.1", "unclear", NULL,
 			"do not show the fault"},
-		{"10.0.1.1", NULL, "unclear", NULL, "responds to a is 10.0.1.1 (hop 1)"},
+		{"* 10.0.1.1", NULL, "unclear", NULL, "responds to a is 10.0.1.1 (hop 2)"},
 		{"?", "10.0.2.1 192.0.2.1 !", "unclear", NULL,
 			"a could not trace its path: SERVFAIL"},
 		{"10.0.1.1", "?", "unclear", NULL, "only one path is known"},

@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/explain/alert_paths.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/paths.h"
 #include "proto/base/mem.h"
@@ -17,15 +18,21 @@
 // clang-format off
 #define HOP(address) "{'address':'" address "'},"
 #define QUIET        "{'address':null},"
-#define TO_EDGE      "'hops':[" HOP("10.0.0.1") QUIET "{'address':'10.0.9.2'}]"
-#define TO_HOST      "'reached':true,'hops':[" HOP("10.0.9.2") "{'address':'192.0.2.1'}]"
+#define TO_EDGE      "'hops':[" HOP("10.0.0.1") QUIET "{'address':'198.18.9.2'}]"
+#define TO_HOST      "'reached':true,'hops':[" HOP("198.18.9.2") "{'address':'192.0.2.1'}]"
 #define SIX          HOP("10.0.0.1") HOP("10.0.0.2") HOP("10.0.0.1") HOP("10.0.0.2") HOP("10.0.0.1") HOP("10.0.0.2")
 #define LOOP         "'hops':[" SIX SIX SIX SIX QUIET QUIET QUIET QUIET QUIET "{'address':'10.0.0.2'}]"
+#define END(address) "{'address':'" address "'}]"
+#define NINE         QUIET QUIET QUIET QUIET QUIET QUIET QUIET QUIET QUIET
+#define SHORT_LOOP   "'hops':[" SIX QUIET END("10.0.0.2")
+#define LOOP_EN      "the packets go in a loop through 10.0.0.1 and 10.0.0.2"
+#define BRIDGE       "'hops':[" END("172.17.0.1")
+#define UNKNOWN_EN   "the place is unknown, because the trace sees nothing beyond the probe's own network; "
 #define PINGS        ",'responds_to_ping':true"
 #define NO_PINGS     ",'responds_to_ping':false"
 #define BY_ICMP      ",'port':0"
-#define EDGE_EN      "the last router that responds is 10.0.9.2 (hop 3); "
-#define EDGE_JA      "最後に応答するルーターは 10.0.9.2（ホップ 3）です。"
+#define EDGE_EN      "the last router that responds is 198.18.9.2 (hop 3); "
+#define EDGE_JA      "最後に応答するルーターは 198.18.9.2（ホップ 3）です。"
 #define NO_PORT_EN   "the host does not respond on port 443"
 #define NO_PORT_JA   "ホストはポート 443 では応答しません"
 
@@ -41,11 +48,28 @@ static const struct {
 	{"'hops':[]", "'hops':[" QUIET "{}]",
 		"from tokyo and paris, no router responds; " NO_PORT_EN,
 		"tokyo と paris からは、応答するルーターがありません。" NO_PORT_JA},
-	{TO_EDGE, "'hops':[{'address':'10.0.9.2'}]",
-		"from tokyo and paris, the last router that responds is 10.0.9.2 (hops 3 and 1); " NO_PORT_EN,
-		"tokyo と paris からは、最後に応答するルーターは 10.0.9.2（ホップ 3 と 1）です。" NO_PORT_JA},
-	{LOOP, NULL, "from tokyo, the trace ends after 30 hops, at the router 10.0.0.2; " NO_PORT_EN,
-		"tokyo からは、30 ホップ先でもルーター（10.0.0.2）が応答します。" NO_PORT_JA},
+	{TO_EDGE, "'hops':[" QUIET "{'address':'198.18.9.2'}]",
+		"from tokyo and paris, the last router that responds is 198.18.9.2 (hops 3 and 2); " NO_PORT_EN,
+		"tokyo と paris からは、最後に応答するルーターは 198.18.9.2（ホップ 3 と 2）です。" NO_PORT_JA},
+	{"'hops':[" NINE NINE NINE QUIET QUIET END("198.18.9.2"), NULL, "from tokyo, the trace ends after 30 hops, at the router 198.18.9.2; " NO_PORT_EN,
+		"tokyo からは、30 ホップ先でもルーター（198.18.9.2）が応答します。" NO_PORT_JA},
+
+	/* Loops, with the gaps that a limit on ICMP errors leaves. */
+	{LOOP, NULL, "from tokyo, " LOOP_EN, "tokyo からは、パケットが 10.0.0.1 と 10.0.0.2 を通ってループしています"},
+	{SHORT_LOOP NO_PINGS, "'hops':[" HOP("10.0.0.2") HOP("10.0.0.1") QUIET QUIET HOP("10.0.0.2") QUIET QUIET END("10.0.0.1"), "from tokyo and paris, " LOOP_EN, NULL},
+	{"'hops':[" HOP("10.0.0.1") QUIET HOP("10.0.0.1") QUIET END("10.0.0.1"), NULL, "from tokyo, the packets go in a loop through 10.0.0.1", NULL},
+	{"'hops':[" HOP("10.0.0.1") QUIET HOP("198.18.9.2") QUIET END("198.18.9.2"), NULL, "from tokyo, " EDGE_EN NO_PORT_EN, NULL},
+	{"'hops':[" HOP("10.0.0.1") QUIET HOP("198.18.9.2") HOP("198.18.9.2") END("198.18.9.2"), NULL, "from tokyo, " EDGE_EN NO_PORT_EN, NULL},
+
+	/* The probe's own network may drop all ICMP. */
+	{BRIDGE NO_PINGS, "'hops':[" HOP("172.17.0.1") END("100.64.0.1") NO_PINGS, "from tokyo and paris, " UNKNOWN_EN NO_PORT_EN,
+		"tokyo と paris からは、プローブ側のネットワークより先が見えないため、場所は不明です。" NO_PORT_JA},
+	{BRIDGE PINGS, NULL, "from tokyo, " UNKNOWN_EN "the host responds to ping, but not on port 443", NULL},
+	{BRIDGE ",'address':'10.1.0.1'", NULL, "from tokyo, " UNKNOWN_EN NO_PORT_EN, NULL},
+	{"'hops':[" HOP("fd00::1") END("fd00:1::1") ",'address':'2001:db8::1'", NULL, "from tokyo, " UNKNOWN_EN NO_PORT_EN, NULL},
+	{"'hops':[]" NO_PINGS, NULL, "from tokyo, no router responds; " NO_PORT_EN, NULL},
+	{"'hops':[" HOP("172.17.0.1") END("10.0.0.1") ",'address':'10.1.0.1'", NULL, "from tokyo, the last router that responds is 10.0.0.1 (hop 2); " NO_PORT_EN, NULL},
+	{"'hops':[" HOP("198.18.9.2") END("10.0.0.1"), NULL, "from tokyo, the last router that responds is 10.0.0.1 (hop 2); " NO_PORT_EN, NULL},
 
 	/* The probes see different things. */
 	{TO_EDGE, "'hops':[]", "from tokyo, " EDGE_EN NO_PORT_EN ". From paris, no router responds; " NO_PORT_EN,
@@ -59,12 +83,12 @@ static const struct {
 	{TO_EDGE, "'hops':[],'region':'tokyo'", "from tokyo-1, " EDGE_EN NO_PORT_EN ". From paris-1, no router responds; " NO_PORT_EN, NULL},
 
 	/* Somebody responds. */
-	{"'outcome':'prohibited','hops':[" HOP("10.0.9.2") "{'address':'10.0.9.2'}]" PINGS, NULL,
-		"from tokyo, 10.0.9.2 (hop 1) rejects connections to port 443 as \"administratively prohibited\"; the host responds to ping",
-		"tokyo からは、10.0.9.2（ホップ 1）がポート 443 への接続に「管理上の禁止」を返します。ホストは ping に応答します"},
+	{"'outcome':'prohibited','hops':[" HOP("198.18.9.2") "{'address':'198.18.9.2'}]" PINGS, NULL,
+		"from tokyo, 198.18.9.2 (hop 1) rejects connections to port 443 as \"administratively prohibited\"; the host responds to ping",
+		"tokyo からは、198.18.9.2（ホップ 1）がポート 443 への接続に「管理上の禁止」を返します。ホストは ping に応答します"},
 	{"'outcome':'unreachable'," TO_EDGE NO_PINGS, NULL,
-		"from tokyo, 10.0.9.2 (hop 3) rejects connections to port 443 as \"unreachable\"; the host does not respond to ping",
-		"tokyo からは、10.0.9.2（ホップ 3）がポート 443 への接続に「到達不能」を返します。ホストは ping に応答しません"},
+		"from tokyo, 198.18.9.2 (hop 3) rejects connections to port 443 as \"unreachable\"; the host does not respond to ping",
+		"tokyo からは、198.18.9.2（ホップ 3）がポート 443 への接続に「到達不能」を返します。ホストは ping に応答しません"},
 	{"'outcome':'prohibited'," TO_HOST, NULL, "from tokyo, the host rejects connections to port 443 as \"administratively prohibited\"", NULL},
 	{"'outcome':'unreachable','hops':[]", NULL, "from tokyo, a hop rejects connections to port 443 as \"unreachable\"", NULL},
 	{"'outcome':'open'," TO_HOST PINGS, "'outcome':'open'," TO_HOST, "from tokyo and paris, port 443 responded at the time of the trace",
@@ -132,8 +156,8 @@ static void a_passing_probe_adds_its_comparison(void **state UNUSED)
 {
 	static const char *const table[][2] = {
 		{TO_HOST BY_ICMP,
-			"; the last router on both paths is 10.0.9.2 (hop 3 of tokyo-1, hop 1 of ohio-1)"},
-		{"'hops':[{'address':'10.0.5.1'}]" BY_ICMP,
+			"; the last router on both paths is 198.18.9.2 (hop 3 of tokyo-1, hop 1 of ohio-1)"},
+		{"'hops':[{'address':'198.18.5.1'}]" BY_ICMP,
 			"; the paths of tokyo-1 and ohio-1 have no router in common"},
 		{TO_EDGE BY_ICMP, "; the paths of tokyo-1 and ohio-1 end at the same router"},
 		{"'address':null,'error':'SERVFAIL'" BY_ICMP, ""},
@@ -148,11 +172,55 @@ static void a_passing_probe_adds_its_comparison(void **state UNUSED)
 	}
 }
 
+static void no_trace_contradicts_the_router_of_the_error(void **state UNUSED)
+{
+	// clang-format off
+#define BEFORE_EDGE     "'hops':[" HOP("10.0.0.1") END("198.18.1.1")
+#define LACKS(router)   "the trace is inconclusive: it lacks the error that " router " reported"
+	static const struct {
+		const char *code, *by, *tokyo, *paris, *stop;
+	} table[] = {
+		{"l3.host_unreachable", "198.18.9.2", BEFORE_EDGE, BEFORE_EDGE, LACKS("198.18.9.2")},
+		{"l3.host_unreachable", "198.18.9.2", BEFORE_EDGE, TO_EDGE, "from paris, " EDGE_EN NO_PORT_EN},
+		{"l3.prohibited", "198.18.9.2", TO_EDGE, "'hops':[]", "from tokyo, " EDGE_EN NO_PORT_EN},
+		{"l3.prohibited", "192.0.2.1", TO_EDGE, NULL, LACKS("192.0.2.1")},
+		{"l3.prohibited", "198.18.9.2", "'outcome':'open'," TO_HOST, NULL, "from tokyo, port 443 responded at the time of the trace"},
+		{"l3.ttl_exceeded", "198.18.9.2", TO_EDGE, NULL, LACKS("198.18.9.2")},
+		{"l3.ttl_exceeded", "10.0.0.1", SHORT_LOOP, NULL, "from tokyo, " LOOP_EN},
+		{"l3.no_route", "a system", TO_EDGE, NULL, "from tokyo, " EDGE_EN NO_PORT_EN},
+	};
+	// clang-format on
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(table); i++) {
+		size_t row = i / 2;
+		char *detail = mem_printf("192.0.2.1:443: failed, reported by %s", table[row].by);
+		struct alert alert;
+		alert_init(&alert);
+		json_block_take(&alert.paths, paths_of(table[row].tokyo, table[row].paris, NULL));
+		alert.reason.code = mem_strdup(table[row].code);
+		/* A regional alert has the error only in its votes. */
+		if (i % 2 == 0)
+			alert.reason.text = mem_strdup(detail);
+		else
+			json_block_take(&alert.votes, json_pack("[{s:s, s:s}]", "reason",
+							      table[row].code, "detail", detail));
+		json_t *paths = alert_paths_load(&alert), *japanese = audience_japanese(paths);
+		assert_string_equal(member_text(paths, "stop"), table[row].stop);
+		assert_string_equal(member_text(paths, "words"), table[row].stop);
+		assert_null(strstr(member_text(japanese, "stop"), "the "));
+		json_decref(japanese);
+		json_decref(paths);
+		alert_clear(&alert);
+		free(detail);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_words_state_what_was_seen),
 		cmocka_unit_test(a_passing_probe_adds_its_comparison),
+		cmocka_unit_test(no_trace_contradicts_the_router_of_the_error),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

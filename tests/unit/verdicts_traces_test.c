@@ -96,7 +96,7 @@ static struct watched_monitor *add_monitor(const char *options)
 {
 	static int number;
 	char *text = mem_printf("[{'name':'m%d','interval':'10s','timeout':'5s',"
-				"'quorum':{'seats':3,'rounds':0},%s}]",
+				"'quorum':{'seats':3,'rounds':0,'dispute':'0s'},%s}]",
 		number++, options);
 	struct problems p = {0};
 	struct plan *plan;
@@ -119,21 +119,26 @@ static struct watched_monitor *add_monitor(const char *options)
 	return wd;
 }
 
+static void report_one(struct watched_monitor *wd, int i, enum reason reason, const char *address)
+{
+	const struct result r = {.monitor = wd->id,
+		.monitor_revision = wd->entry->m.revision,
+		.verdict = reason != REASON_OK ? VERDICT_DOWN : VERDICT_UP,
+		.duration_ms = reason != REASON_OK, /* a success begins after the failures */
+		.reason = reason};
+	char *text = mem_printf("{\"verdict\":\"%s\",\"reason\":\"%s\",\"address\":\"%s\"}",
+		verdict_names[r.verdict], reason_code(r.reason), address);
+
+	assert_int_equal(verdicts_handle_result(kit.c.verdicts, probe_of(i), &r, text), VOTE_TAKEN);
+	free(text);
+}
+
 /* The first N_FAILING probes fail with REASON at ADDRESS, and the others pass. */
 static void report(
 	struct watched_monitor *wd, int n_failing, enum reason reason, const char *address)
 {
-	for (int i = 0; i < PROBES; i++) {
-		const struct result r = {.monitor = wd->id,
-			.monitor_revision = wd->entry->m.revision,
-			.verdict = i < n_failing ? VERDICT_DOWN : VERDICT_UP,
-			.reason = i < n_failing ? reason : REASON_OK};
-		char *text = mem_printf("{\"verdict\":\"%s\",\"reason\":\"%s\",\"address\":\"%s\"}",
-			verdict_names[r.verdict], reason_code(r.reason), address);
-		assert_int_equal(
-			verdicts_handle_result(kit.c.verdicts, probe_of(i), &r, text), VOTE_TAKEN);
-		free(text);
-	}
+	for (int i = 0; i < PROBES; i++)
+		report_one(wd, i, i < n_failing ? reason : REASON_OK, address);
 	test_advance(kit.c.loop, 10);
 }
 
@@ -202,6 +207,24 @@ static void each_outage_gets_its_traces(void **state UNUSED)
 		free(found);
 		kit_close(&kit);
 	}
+}
+
+static void a_success_from_before_the_outage_is_no_passing_path(void **state UNUSED)
+{
+	open_kit();
+	announce("bbb");
+	struct watched_monitor *wd = add_monitor(SITE);
+
+	report(wd, 0, REASON_OK, AT);
+	for (int round = 0; round < 2; round++) {
+		pass_seconds(CONFIRMATION_S);
+		for (int i = 0; i < 2; i++)
+			report_one(wd, i, REASON_TCP_TIMEOUT, AT);
+		test_advance(kit.c.loop, 10);
+	}
+	assert_true(wd->w->slot[ALERT_DOWN].open);
+	assert_int_equal(n_orders, 2); /* both by TCP */
+	kit_close(&kit);
 }
 
 static void two_regions_are_preferred(void **state UNUSED)
@@ -360,6 +383,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_outage_gets_its_traces),
+		cmocka_unit_test(a_success_from_before_the_outage_is_no_passing_path),
 		cmocka_unit_test(two_regions_are_preferred),
 		cmocka_unit_test(only_an_organization_shares_a_trace),
 		cmocka_unit_test(a_trace_by_icmp_is_not_taken_for_tcp),

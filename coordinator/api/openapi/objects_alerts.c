@@ -184,11 +184,13 @@ OBJECT(path) = {
 	{"error", "text|null", "Why there is no path, or why it ends early."},
 	{"port?", "integer", "The path was traced by TCP to this port. Absent: by ICMP."},
 	{"outcome?", "trace_outcome", "The final response to a trace by TCP. silent: there was none. open, refused: from the port. unreachable, prohibited: an ICMP error from the last hop."},
-	{"responds_to_ping?", "boolean", "Of the destination, during a trace by TCP. Absent: the probe could not ping it."},
+	{"responds_to_ping?", "boolean", "Of the destination, during a trace by TCP. Absent: the probe could not ping it, or no ICMP arrived from beyond its own network."},
 	END};
+OBJECT(reported_error) = {{"by", "text", "The address that sent it."}, {"reason", "text", "Code of the reason."}, END};
 OBJECT(paths) = {
 	{"failing", "path|null", "From a probe that votes down."}, {"passing", "path|null", "From one that does not."},
 	{"also_failing?", "path", "From a second probe that votes down, by TCP."},
+	{"reported?", "reported_error", "An ICMP error that a check has received. The words omit a trace that disagrees with it."},
 	{"stop?", "text", "Where the traces by TCP stop, in words."},
 	{"finding", "path_finding", "reached: pings of the failing probe reach the target. common: last_common is the last router on both. apart: they have none in common. silent: no router responds to the failing probe. unclear: the paths are inconclusive."},
 	{"last_common", "text|null", NULL}, {"words", "text", NULL},
@@ -402,7 +404,7 @@ const struct object openapi_objects_alerts[] = {
 	PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum),
 	PART(second_opinion), PART(compared), PART(agreement_finding), PART(agreement), PART(observed), PART(cause),
 	PART(faulty_probe), PART(past_act), PART(comment), PART(missed), PART(path_hop), PART(path),
-	PART(paths), PART(outage_regions), PART(observed_change), PART(picture), PART(expiring_certificate), PART(mass_flip), PART(waiting), PART(quarantined),
+	PART(reported_error), PART(paths), PART(outage_regions), PART(observed_change), PART(picture), PART(expiring_certificate), PART(mass_flip), PART(waiting), PART(quarantined),
 	PART(second_opinions), PART(not_judged), PART(unproven), PART(unfollowed_redirect), PART(foreign_redirect), PART(insecure_redirect),
 	PART(refusal), PART(burst),
 	PART(failures), PART(flapping), PART(learned_limit), PART(held_back), PART(silence), PART(alert_head),

@@ -14,6 +14,7 @@
 #include "coordinator/notify/digest/shared_certificates.h"
 #include "coordinator/messages/outage_facts.h"
 #include "coordinator/notify/digest/shared_changes.h"
+#include "coordinator/notify/digest/shared_path.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -98,8 +99,10 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 	snprintf(out->case_id, sizeof(out->case_id), "%s", alert->case_id ? alert->case_id : "");
 	out->organization = mem_strdup(alert->organization ? alert->organization : "");
 	read_cause(alert, out);
-	if (alert->state != ALERT_CLOSED)
+	if (alert->state != ALERT_CLOSED) {
 		json_block_copy(&out->changes, &alert->changes);
+		shared_path_read(alert, out);
+	}
 	if (out->event == DIGEST_OPENED || (out->is_outage && out->event == DIGEST_CHANGED))
 		traits_read(alert, &out->traits);
 }
@@ -108,6 +111,8 @@ void digest_facts_clear(struct digest_facts *facts)
 {
 	traits_clear(&facts->traits);
 	json_block_set(&facts->changes, NULL);
+	for (int language = 0; language < NOTIFICATION_LANGUAGES; language++)
+		mem_set(&facts->path_end[language], NULL);
 	free(facts->organization);
 	free(facts->reason);
 	free(facts->cause);
@@ -196,14 +201,14 @@ static json_t *count_groups(const struct digest_item *items, size_t n)
 
 /* ---- what the new alerts have in common */
 
-/* ITEMS are sorted, so the new alerts come first. */
-static size_t count_opened(const struct digest_item *items, size_t n)
+/* Counts the items of the groups up to LAST. ITEMS are sorted, so these come first. */
+static size_t count_up_to(const struct digest_item *items, size_t n, enum group last)
 {
-	size_t opened = 0;
+	size_t count = 0;
 
-	while (opened < n && group_of(&items[opened]) == GROUP_OPENED)
-		opened++;
-	return opened;
+	while (count < n && group_of(&items[count]) <= last)
+		count++;
+	return count;
 }
 
 static json_t *list_common(
@@ -212,7 +217,7 @@ static json_t *list_common(
 	const struct traits **all = mem_array(n + 1, sizeof(struct traits *));
 	struct common_trait common[TRAIT_COUNT];
 	json_t *out = json_array();
-	size_t opened = count_opened(items, n), found;
+	size_t opened = count_up_to(items, n, GROUP_OPENED), found;
 	for (size_t i = 0; i < opened; i++)
 		all[i] = &items[i].first->traits;
 	found = traits_common(all, opened, common);
@@ -382,7 +387,9 @@ char *digest_compose(struct digest_item *items, size_t n, const struct digest_fr
 	json_object_set_new(data, "organization", only_organization(items, n));
 	json_object_set_new(data, "organizations", json_integer((json_int_t)organizations));
 	shared_certificates_add(data, items, n);
-	shared_changes_add(data, items, count_opened(items, n));
+	shared_changes_add(data, items, count_up_to(items, n, GROUP_OPENED));
+	/* A trace arrives after the opening, so reminders and changes have to carry it too. */
+	shared_path_add(data, items, count_up_to(items, n, GROUP_CHANGED));
 	json_object_set_new(data, "alerts", l.alerts);
 	json_object_set_new(data, "notices", l.notices);
 	json_object_set_new(data, "url", list_url(l.url, frame->id));

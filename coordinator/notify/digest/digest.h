@@ -6,6 +6,7 @@
 #ifndef QUORATE_NOTIFY_DIGEST_H
 #define QUORATE_NOTIFY_DIGEST_H
 
+#include "coordinator/explain/language.h"
 #include "coordinator/notify/digest/traits.h"
 
 #include <stdint.h>
@@ -37,7 +38,8 @@ struct digest_facts {
 	char *reason;              /* equal for alerts that a message describes in the same words */
 	char *cause;               /* equal for alerts with the same host and reason */
 	struct json_block changes; /* those of an alert that is not closed */
-	struct traits traits;      /* only those of DIGEST_OPENED are read */
+	char *path_end[NOTIFICATION_LANGUAGES]; /* the same for its trace; NULL: it has none */
+	struct traits traits;                   /* only those of DIGEST_OPENED are read */
 };
 /* Extracts the digest facts of MESSAGE. The caller owns OUT. */
 void digest_facts_read(const struct alert_event *message, struct digest_facts *out);
