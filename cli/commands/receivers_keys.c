@@ -10,6 +10,7 @@ const struct receivers_key receivers_keys[] = {
 	{"channel", false, "formerly", "[VALUE, ...]", "Former names of the channel; it sends the messages that are queued for them."},
 	{"channel", false, "kinds", "[VALUE, ...]", "The kinds of alerts that it receives (down, slow, certificate, loss, value, addresses, failures, regional, undetermined, flapping, probe, objective, forecast, differs, changed; coordinator for messages about the coordinator itself). Default: all."},
 	{"channel", false, "customer", "true|false", "For the channel of an organization: it reaches the customer. Its audience is then customer, and it gets error budget alerts only if its kinds or those of a route name them. Default: false."},
+	{"channel", false, "page_title", "true|false", "Whether messages have a line with the title of a failed HTML page. SMS, calls and messages to customers never have it. Default: true."},
 	{"channel", false, "mass_flips", "each|grouped", "How a channel without digests is notified of the alerts that a mass flip held back. each: one message per alert; grouped: one message per organization that lists the monitors and their cases. Default: each."},
 	{"channel", false, "digest", "VALUE", "The first message is sent immediately; those that follow within this time, 30s to 10m, are combined into one. 0s: no digests. Default: 1m for channels that people read, 0s for programs. (a duration from 0s to 10m)"},
 	{"channel", false, "timeout", "VALUE", "Timeout of one delivery attempt. (a duration from 1s to 1m) Default: 15s."},

@@ -164,6 +164,13 @@ json_t *alerts_paths(struct alerts *a, const struct id *subject)
 	return alert ? json_block_load(&alert->doc.paths) : NULL;
 }
 
+json_t *alerts_changes(const struct alerts *a, enum alert_kind kind, const struct id *subject)
+{
+	const struct open_alert *alert = alert_find(a->open, kind, subject);
+
+	return alert ? json_block_load(&alert->doc.changes) : NULL;
+}
+
 /* ---- the log, and what was closed by hand */
 
 void alert_log(const struct open_alert *alert, const char *what, const char *from, const char *by)

@@ -92,6 +92,8 @@ bool alerts_hold_back(
  * without sending a message. alerts_paths() returns them as a new reference; NULL: there are none. */
 void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths);
 json_t *alerts_paths(struct alerts *a, const struct id *subject);
+/* The changes that the open alert names, as a new reference; NULL: there are none. */
+json_t *alerts_changes(const struct alerts *a, enum alert_kind kind, const struct id *subject);
 /* The certificate in SUBJECT's certificate alert, even if that was closed manually; borrowed. NULL: there
  * is no such alert. */
 const struct alert_certificate *alerts_certificate(

@@ -12,11 +12,13 @@
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* The most entries in "superseded" (see identity_of()). The limit keeps notifications small. */
 #define SUPERSEDED_MAX 16
@@ -64,6 +66,23 @@ static void set_diagnosis(struct alert *doc, const struct alert_facts *f)
 {
 	set_optional_block(&doc->regions, f->regions);
 	set_optional_block(&doc->changes, f->changes);
+}
+
+/* Another error page can have the same status, and so the same reason. NOW may be NULL. */
+static void update_page(struct alert *doc, const json_t *now)
+{
+	static const char *const members[] = {"title", "body_excerpt", "response_headers"};
+	json_t *observed = now ? json_block_load(&doc->observed) : NULL;
+	const char *before = member_text_or_empty(observed, "title");
+
+	if (observed && strcmp(before, member_text_or_empty(now, "title")) != 0) {
+		for (size_t i = 0; i < ARRAY_LEN(members); i++)
+			if (json_object_set(
+				    observed, members[i], json_object_get(now, members[i])) != 0)
+				json_object_del(observed, members[i]);
+		json_block_set(&doc->observed, observed);
+	}
+	json_decref(observed);
 }
 
 static void set_reason(struct alert_reason *out, const char *code, const char *text, bool blocked)
@@ -305,8 +324,10 @@ static struct open_alert *update_evidence(struct alerts *a, const struct alert_f
 
 	/* The next message has to be true, but these members do not make the alert a changed
 	 * one. */
-	if (alert)
+	if (alert) {
 		set_diagnosis(&alert->doc, f);
+		update_page(&alert->doc, f->observed);
+	}
 	if (!alert || (!has_new_reason(&alert->doc, f) &&
 			      recheck_timed_out == outage_facts_is_unchecked(&alert->doc) &&
 			      part_equals(&alert_monitor_schema, &alert->doc.monitor, f->monitor)))

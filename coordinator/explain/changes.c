@@ -3,6 +3,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/base/utf8.h"
@@ -126,22 +127,45 @@ static char *replacement_of(const char *old, const struct strings *addresses, co
 	return found;
 }
 
-static void find_address(const struct result_comparison *c, const struct visit *now, json_t *out)
+/* Whether the name of the first hop has ADDRESSES in the place of all those of a steady pool. */
+static bool has_left_pool(const struct result_comparison *c, const struct strings *addresses)
+{
+	const struct hop *first = c->working->hops.item;
+	const char *port =
+		strrchr(c->working->hops.n > 0 ? first->address : c->working->address, ':');
+	char host[URL_HOST_SIZE];
+	bool has_left = port != NULL;
+
+	for (size_t i = 0; has_left && i < addresses->n; i++) {
+		url_host(addresses->item[i], host);
+		char *endpoint = mem_printf(strchr(host, ':') ? "[%s]%s" : "%s%s", host, port);
+		has_left = steadiness_is_outside_pool(c->steadiness, endpoint, c->now_ms);
+		free(endpoint);
+	}
+	return has_left;
+}
+
+/* Returns whether it has found a change. */
+static bool find_address(const struct result_comparison *c, const struct visit *now, json_t *out)
 {
 	const struct strings *addresses = resolved_addresses(c, now->host);
 	struct visit before;
 	char tried[URL_HOST_SIZE];
 
 	if (!addresses || !find_visit(c->monitor, c->working, now->host, false, &before) ||
-		address_family_of(before.address) == FAMILY_AUTO || !is_address_steady(c, &before))
-		return;
+		address_family_of(before.address) == FAMILY_AUTO)
+		return false;
+	if (!is_address_steady(c, &before) && !(before.hop == 0 && has_left_pool(c, addresses)))
+		return false;
 	url_host(c->failing->address ? c->failing->address : "", tried);
 	char *to = replacement_of(before.address, addresses, *now->address ? now->address : tried);
+	bool has_moved = to != NULL;
 
-	if (to)
+	if (has_moved)
 		add_change(out, CHANGE_ADDRESS,
 			is_target_host(c->monitor, now->host) ? NULL : now->host,
 			mem_strdup(before.address), to);
+	return has_moved;
 }
 
 /* ---- the certificate */
@@ -248,8 +272,8 @@ static void find_at_hosts(const struct result_comparison *c, json_t *out)
 		struct visit now = visit_at(c->monitor, c->failing, i), first;
 		if (!find_visit(c->monitor, c->failing, now.host, false, &first) || first.hop != i)
 			continue;
-		find_address(c, &now, out);
-		find_certificate(c, now.host, out);
+		if (!find_address(c, &now, out))
+			find_certificate(c, now.host, out);
 	}
 }
 
@@ -382,4 +406,94 @@ void changes_add_edit(json_t *options, int64_t before_ms, json_t *out)
 	json_array_append_new(
 		out, json_pack("{s:s, s:O, s:I}", "what", change_kind_names[CHANGE_EDIT], "options",
 			     options, "before_ms", (json_int_t)before_ms));
+}
+
+bool changes_edit_retargets(const char *options)
+{
+	static const char *const names[] = {"\"type\"", "\"target\"", "\"request.connect_to\"",
+		"\"request.family\"", "\"request.addresses\"", "\"request.proxy\"",
+		"\"request.source\"", "\"request.server_name\""};
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (strstr(options, names[i]))
+			return true;
+	return false;
+}
+
+/* ---- later results */
+
+static bool shows_address(const struct result_comparison *c, const char *host, const json_t *change)
+{
+	const struct strings *addresses = resolved_addresses(c, host);
+	char address[URL_HOST_SIZE];
+	bool has_new = false;
+
+	for (size_t i = 0; addresses && i < addresses->n; i++) {
+		url_host(addresses->item[i], address);
+		if (text_same(address, member_text(change, "from")))
+			return false;
+		has_new |= text_same(address, member_text(change, "to"));
+	}
+	return has_new;
+}
+
+static bool shows_certificate(const struct result_comparison *c, const char *host, const char *to)
+{
+	struct visit now;
+	bool shows = false;
+
+	if (!find_visit(c->monitor, c->failing, host, true, &now))
+		return false;
+	for (int has_expiry = 0; has_expiry <= 1 && !shows; has_expiry++) {
+		char *label = certificate_label(
+			now.subject, certificate_of(c->monitor, c->failing, &now), has_expiry);
+		shows = text_same(label, to);
+		free(label);
+	}
+	return shows;
+}
+
+static bool leads_to(const struct result *r, const char *location)
+{
+	const struct hop *hop = r->hops.item;
+	bool found = false;
+
+	for (size_t i = 0; location && i < r->hops.n && !found; i++) {
+		char *bare = bare_location(hop[i].location);
+		found = text_same(bare, location);
+		free(bare);
+	}
+	return found;
+}
+
+/* The times of an overloaded server vary widely, so a quarter of the increase is enough. */
+static bool shows_phase(const struct result *r, const json_t *change)
+{
+	int phase = member_enum(change, "phase", change_phase_names, -1);
+	int64_t from_us = value_int(change, "from_us", 0), to_us = value_int(change, "to_us", 0);
+
+	return phase >= 0 && steadiness_phase_us(&r->phases, (enum timed_phase)phase) >=
+				     from_us + (to_us - from_us) / 4;
+}
+
+bool changes_is_shown_by(const json_t *change, const struct monitor *m, const struct result *r)
+{
+	const struct result_comparison c = {.monitor = m, .failing = r};
+	const char *host = member_text(change, "host"), *to = member_text(change, "to");
+	char own[URL_HOST_SIZE];
+
+	url_host(m->target, own);
+	switch (member_enum(change, "what", change_kind_names, -1)) {
+	case CHANGE_ADDRESS:
+		return shows_address(&c, host ? host : own, change);
+	case CHANGE_CERTIFICATE:
+		return shows_certificate(&c, host ? host : own, to);
+	case CHANGE_REDIRECT:
+		return to ? leads_to(r, to)
+			  : r->status / 100 == 2 && !leads_to(r, member_text(change, "from"));
+	case CHANGE_PHASE:
+		return shows_phase(r, change);
+	default:
+		return false;
+	}
 }

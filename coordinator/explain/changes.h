@@ -33,7 +33,7 @@ enum change_kind {
 };
 extern const char *const change_kind_names[], *const change_phase_names[]; /* NULL-terminated */
 
-/* All is borrowed. Both results are of one voter, and of one revision of the monitor. */
+/* All is borrowed. Both results are of one voter, and no edit between them has changed the target. */
 struct result_comparison {
 	const struct monitor *monitor;
 	const struct result *working, *failing;
@@ -45,5 +45,9 @@ struct result_comparison {
 void changes_find(const struct result_comparison *c, json_t *out);
 /* Appends an edit of OPTIONS, an array that is borrowed, BEFORE_MS before the first failure. */
 void changes_add_edit(json_t *options, int64_t before_ms, json_t *out);
+/* Whether an edit of OPTIONS, the JSON text of that array, can lead a check to another server. */
+bool changes_edit_retargets(const char *options);
+/* Whether R, a later failing result of M, still shows CHANGE. No result shows an edit. */
+bool changes_is_shown_by(const json_t *change, const struct monitor *m, const struct result *r);
 
 #endif

@@ -78,10 +78,50 @@ static void add_value(struct steady_value *v, uint16_t hash, bool is_scheduled, 
 		v->results++;
 }
 
+static bool is_steady(const struct steady_value *v, int64_t now_ms)
+{
+	return v->results > STEADY_RESULTS && !has_changed_lately(v, now_ms);
+}
+
 bool steadiness_holds(const struct steadiness *s, enum steady_fact fact, int64_t now_ms)
 {
-	return s->fact[fact].results > STEADY_RESULTS &&
-	       !has_changed_lately(&s->fact[fact], now_ms);
+	return is_steady(&s->fact[fact], now_ms);
+}
+
+/* ---- the pool of the first hop */
+
+static uint8_t pool_member(uint64_t hash)
+{
+	return (uint8_t)((uint16_t)hash % UINT8_MAX + 1);
+}
+
+/* The first results show the members of a pool, so only a later new address is a change. */
+static void grow_pool(struct steadiness *s, uint8_t member, int64_t now_ms)
+{
+	uint8_t *unused = memchr(s->pool, 0, sizeof(s->pool));
+
+	if (!unused || s->pool_age.results > STEADY_RESULTS)
+		s->pool_age.changed_hour = hour_of(now_ms) & HOURS;
+	if (!unused)
+		unused = memset(s->pool, 0, sizeof(s->pool));
+	*unused = member;
+	s->pool_age.results = s->pool_age.hash = 0;
+}
+
+/* An address that has only followed another one may belong to a long rotation, so it is no pool. */
+static void add_to_pool(struct steadiness *s, uint64_t hash, bool is_scheduled, int64_t now_ms)
+{
+	if (!memchr(s->pool, pool_member(hash), sizeof(s->pool)))
+		grow_pool(s, pool_member(hash), now_ms);
+	else if (s->fact[STEADY_FIRST_ADDRESS].hash != (uint16_t)hash)
+		s->pool_age.hash = 1;
+	add_value(&s->pool_age, s->pool_age.hash, is_scheduled, now_ms);
+}
+
+bool steadiness_is_outside_pool(const struct steadiness *s, const char *endpoint, int64_t now_ms)
+{
+	return s->pool_age.hash == 1 && is_steady(&s->pool_age, now_ms) &&
+	       !memchr(s->pool, pool_member(mix_text(0, endpoint, "")), sizeof(s->pool));
 }
 
 /* ---- times */
@@ -118,6 +158,7 @@ void steadiness_add(struct steadiness *s, const struct result *r, bool is_fast, 
 	uint64_t hash[STEADY_FACT_COUNT];
 
 	hash_facts(r, hash);
+	add_to_pool(s, hash[STEADY_FIRST_ADDRESS], r->round == 0, now_ms);
 	for (enum steady_fact fact = 0; fact < STEADY_FACT_COUNT; fact++)
 		add_value(&s->fact[fact], (uint16_t)hash[fact], r->round == 0, now_ms);
 	if (is_fast && r->round == 0)
@@ -130,4 +171,16 @@ void steadiness_restart(struct steadiness *s)
 		s->fact[fact].results = 0;
 	memset(s->longest_ms, 0, sizeof(s->longest_ms));
 	s->timed_results = 0;
+	memset(s->pool, 0, sizeof(s->pool));
+	s->pool_age.results = 0;
+}
+
+void steadiness_restart_changed(struct steadiness *s, const struct result *r)
+{
+	uint64_t hash[STEADY_FACT_COUNT];
+
+	hash_facts(r, hash);
+	for (enum steady_fact fact = 0; fact < STEADY_FACT_COUNT; fact++)
+		if (s->fact[fact].hash != (uint16_t)hash[fact])
+			s->fact[fact].results = 0;
 }

@@ -15,6 +15,9 @@
 /* A fact is steady after this many scheduled results, unless it has changed within a day. */
 #define STEADY_RESULTS 10
 
+/* A name that leads to more addresses than this has no steady pool. */
+#define STEADY_POOL_MAX 4
+
 enum steady_fact {
 	STEADY_FIRST_ADDRESS,
 	STEADY_LATER_ADDRESSES, /* of the hops after a redirect */
@@ -40,15 +43,25 @@ struct steadiness {
 		unsigned results : 4;
 		unsigned changed_hour : 12; /* the hour of the last change, which wraps; 0: none */
 	} fact[STEADY_FACT_COUNT];
+	/* The pool is steady while it gains no address. Its hash is 1 if the checks alternate. */
+	struct steady_value pool_age;
+	uint8_t pool[STEADY_POOL_MAX];          /* hashes of the first hop's addresses; 0: unused */
 	uint16_t longest_ms[TIMED_PHASE_COUNT]; /* decays by half in about 50 results */
 	uint8_t timed_results;                  /* those that longest_ms covers; wraps to 16 */
 };
 
 /* Counts R, in which the target worked. Its times count only if IS_FAST. */
 void steadiness_add(struct steadiness *s, const struct result *r, bool is_fast, int64_t now_ms);
-/* Begins all counts anew, as after an edit of the monitor. A recent change is still remembered. */
+/* Begins all counts anew, as for another target. A recent change is still remembered. */
 void steadiness_restart(struct steadiness *s);
+/* Begins the counts anew of the facts that differ in R, the first result after an edit. */
+void steadiness_restart_changed(struct steadiness *s, const struct result *r);
 bool steadiness_holds(const struct steadiness *s, enum steady_fact fact, int64_t now_ms);
+/*
+ * Whether the first hop has alternated between the addresses of a steady pool, and ENDPOINT, such
+ * as "192.0.2.1:443", is not among them.
+ */
+bool steadiness_is_outside_pool(const struct steadiness *s, const char *endpoint, int64_t now_ms);
 /* The recent maximum of PHASE in milliseconds, at least 1. UNSET: there are too few results. */
 int64_t steadiness_longest_ms(const struct steadiness *s, enum timed_phase phase);
 /* The duration of PHASE in P; 0 if the check did not reach it. */

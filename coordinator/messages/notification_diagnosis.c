@@ -13,6 +13,7 @@
 #include "quorate/reason.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define CHANGES_SHOWN 2
 
@@ -136,6 +137,22 @@ void notification_add_shared_findings(struct notification *n)
 		value_int(path, "alerts", 0), value_int(path, "of", 0));
 }
 
+/* The address that has failed, if its name has others too, and no row has named it yet. */
+static char *describe_address(const struct notification *n, const json_t *observed)
+{
+	const char *address = member_text(observed, "address");
+	long long count = value_int(observed, "address_count", 0);
+
+	if (!address || count < 2)
+		return NULL;
+	for (size_t i = 0; i < n->n; i++)
+		if (strstr(n->row[i].text, address))
+			return NULL;
+	return mem_printf(is_japanese(n) ? "%s（この名前のアドレスは%lld個）"
+					 : "%s (the name has %lld addresses)",
+		address, count);
+}
+
 void notification_add_findings(struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
@@ -144,6 +161,8 @@ void notification_add_findings(struct notification *n)
 	const char *address = member_text(observed, "address");
 
 	add_optional_row(n, LABEL_ERROR, regional_error(n));
+	add_optional_row(n, LABEL_PAGE_TITLE, mem_strdup(member_text(observed, "title")));
+	add_optional_row(n, LABEL_ADDRESS, describe_address(n, observed));
 	add_optional_row(n, LABEL_CHANGES, list_changes(n, changes));
 	add_path_end(n, notification_path_end(alert, address, n->language), 0, 0);
 	json_decref(observed);

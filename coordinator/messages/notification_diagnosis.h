@@ -9,8 +9,8 @@
 
 #include "coordinator/messages/notification.h"
 
-/* Adds the error of a regional alert, what changed, and where the network path ends. The alert of N
- * is open. */
+/* Adds the error of a regional alert, the page and the address that have failed, what changed, and
+ * where the network path ends. The alert of N is open. */
 void notification_add_findings(struct notification *n);
 /* Adds the regions that do not fail. The alert of N is open. */
 void notification_add_other_regions(struct notification *n);

@@ -71,6 +71,8 @@ static const struct field channel_conf_fields[] = {
 	{.name = "customer", .type = FIELD_BOOL, .offset = CONF(customer), .flags = FIELD_SPARSE, .fallback = "false",
 		.doc = "For the channel of an organization: it reaches the customer. Its audience is then customer, and it gets error budget alerts "
 			"only if its kinds or those of a route name them."},
+	{.name = "page_title", .type = FIELD_BOOL, .offset = CONF(page_title), .flags = FIELD_SPARSE, .fallback = "true",
+		.doc = "Whether messages have a line with the title of a failed HTML page. SMS, calls and messages to customers never have it."},
 	{.name = "mass_flips", .type = FIELD_ENUM, .offset = CONF(mass_flips), .names = mass_flip_styles, .fallback = "\"each\"",
 		.doc = "How a channel without digests is notified of the alerts that a mass flip "
 			"held back. each: one message per alert; grouped: one message per organization that lists the monitors and their cases."},

@@ -47,6 +47,19 @@ static void reduce_report(const struct channel *c, json_t *data)
 	free(scope);
 }
 
+/* Takes ownership of DATA, an alert or a list of them, and returns a copy without page titles. */
+static json_t *without_titles(json_t *data)
+{
+	json_t *out = json_deep_copy(data), *alert;
+	size_t i;
+
+	json_object_del(json_object_get(out, "observed"), "title");
+	json_array_foreach (json_object_get(out, "alerts"), i, alert)
+		json_object_del(json_object_get(alert, "observed"), "title");
+	json_decref(data);
+	return out;
+}
+
 void channel_view_apply(const struct channel *c, json_t *message)
 {
 	if (channel_view_is_limited(c))
@@ -54,8 +67,11 @@ void channel_view_apply(const struct channel *c, json_t *message)
 	json_t *data = json_object_get(message, "data");
 	if (json_object_get(data, "channel") && json_object_get(data, "detail"))
 		reduce_report(c, data);
-	if (data)
-		json_object_set_new(message, "data", with_zones(data, c));
+	if (!data)
+		return;
+	data = with_zones(data, c);
+	json_object_set_new(
+		message, "data", c->conf && !c->conf->page_title ? without_titles(data) : data);
 }
 
 static bool has_foreign_messages(const struct channel *c, const char *scope)

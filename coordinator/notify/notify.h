@@ -32,6 +32,7 @@ struct channel_conf {
 	int mass_flips;               /* enum mass_flip_style */
 	int64_t digest_ms; /* minimum time between two messages; 0: each is sent separately; UNSET: the type's default */
 	int64_t timeout_ms; /* of one attempt */
+	bool page_title;    /* its messages have the title of an error page */
 	bool customer;      /* only of an organization's channel */
 };
 extern const struct schema channel_conf_schema;

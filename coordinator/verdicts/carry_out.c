@@ -332,7 +332,7 @@ static void call_with_facts(struct watched_monitor *wd, const struct monitor *m,
 	write_alert_reason(wd, action, votes, text, sizeof(text));
 	if (action->type != WATCH_CLOSE) {
 		facts.regions = diagnosis_regions(wd, action->kind);
-		facts.changes = diagnosis_changes(wd, action->kind, action->type == WATCH_OPEN);
+		facts.changes = diagnosis_changes(wd, action->kind);
 	}
 	if (wd->w->wake.is_set && action->type != WATCH_CLOSE && recheck_has_timed_out(wd->w))
 		json_object_set_new(facts.quorum, RECHECK_TIMED_OUT, json_true());

@@ -7,6 +7,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "quorate/minmax.h"
 
@@ -90,18 +91,42 @@ static void find_edit(const struct watched_monitor *wd, int64_t failed_at_ms, js
 	json_decref(options);
 }
 
+static bool is_edit(const json_t *change)
+{
+	return member_enum(change, "what", change_kind_names, -1) == CHANGE_EDIT;
+}
+
+/* How the monitor differs between a voter's previous result and its new one. */
+enum revision_step { REVISION_SAME, REVISION_EDITED, REVISION_RETARGETED };
+
+/* The registry knows only the newest edit, so several may have changed anything. */
+static enum revision_step revision_step(
+	const struct watched_monitor *wd, const struct diagnosis *d, const struct result *r)
+{
+	const struct monitor_edit *edit = wd->entry->edit;
+	uint8_t steps = (uint8_t)(r->monitor_revision - d->revision);
+
+	if (d->level == LEVEL_UNKNOWN || steps > 1)
+		return REVISION_RETARGETED;
+	if (steps == 0)
+		return REVISION_SAME;
+	return edit && changes_edit_retargets(edit->options) ? REVISION_RETARGETED
+							     : REVISION_EDITED;
+}
+
 /* If slowness has only just preceded the outage, what changed then stays part of the finding. */
 static void find_changes(struct watched_monitor *wd, struct evidence *newest,
-	const struct result *r, const struct vote *vote, bool is_revised)
+	const struct result *r, const struct vote *vote, enum revision_step step)
 {
 	struct diagnosis *d = &newest->diagnosis;
 	json_t *changes = json_array();
-	bool continues = d->finding && !is_revised &&
+	bool continues = d->finding && step == REVISION_SAME &&
 			 vote->started_at_ms - d->finding->at_ms <= 2 * detection_ms(wd);
 
-	if (is_revised)
+	/* An edit is not to blame once the voter has had a working result with it. */
+	if (step != REVISION_SAME)
 		find_edit(wd, vote->started_at_ms, changes);
-	else if (newest->compact)
+	if (step != REVISION_RETARGETED && newest->compact)
 		compare_results(wd, newest, r, level_of(vote), changes);
 	if (continues)
 		json_array_extend(changes, d->finding->changes);
@@ -115,11 +140,15 @@ static void find_changes(struct watched_monitor *wd, struct evidence *newest,
 	wd->v->n_findings++;
 }
 
-/* After another error or another edit, the change may have been undone, and would mislead. */
-static bool is_outdated(const struct watched_monitor *wd, const struct finding *f,
-	const struct result *r, bool is_revised)
+/* After another error the changes would mislead, and another edit may have undone the first one. */
+static void drop_outdated(const struct watched_monitor *wd, struct finding *f,
+	const struct result *r, enum revision_step step)
 {
-	return f->reason != r->reason || f->status != r->status || (is_revised && wd->entry->edit);
+	if (f->reason != r->reason || f->status != r->status || step == REVISION_RETARGETED)
+		json_array_clear(f->changes);
+	for (size_t i = json_array_size(f->changes); step != REVISION_SAME && i-- > 0;)
+		if (wd->entry->edit && is_edit(json_array_get(f->changes, i)))
+			json_array_remove(f->changes, i);
 }
 
 void diagnosis_add_result(
@@ -131,19 +160,21 @@ void diagnosis_add_result(
 
 	if (vote->verdict == VERDICT_NONE)
 		return;
-	/* An edit is not to blame once the voter has had a working result with it. */
-	bool is_revised = d->level == LEVEL_UNKNOWN || d->revision != (uint8_t)r->monitor_revision;
+	enum revision_step step = revision_step(wd, d, r);
 
-	if (is_revised)
+	if (step == REVISION_RETARGETED)
 		steadiness_restart(&d->steadiness);
 	if (level < d->level)
 		diagnosis_clear(wd, d);
 	else if (level > d->level && level > LEVEL_WORKS && wd->v->n_findings < FINDINGS_MAX)
-		find_changes(wd, newest, r, vote, is_revised);
-	else if (d->finding && is_outdated(wd, d->finding, r, is_revised))
-		json_array_clear(d->finding->changes);
+		find_changes(wd, newest, r, vote, step);
+	else if (d->finding)
+		drop_outdated(wd, d->finding, r, step);
+	if (level < LEVEL_DOWN && step == REVISION_EDITED)
+		steadiness_restart_changed(&d->steadiness, r);
 	if (level < LEVEL_DOWN)
 		steadiness_add(&d->steadiness, r, level == LEVEL_WORKS, clock_now_ms());
+	d->has_worked |= level == LEVEL_WORKS || level < d->level;
 	d->level = (uint8_t)level;
 	d->revision = (uint8_t)r->monitor_revision;
 }
@@ -156,7 +187,7 @@ enum sight { SIGHT_PENDING, SIGHT_WORKS, SIGHT_UNCOUNTED_FAILURE, SIGHT_FAILS };
 struct witness {
 	const char *region;
 	const struct watch_voter *voter;
-	const struct finding *finding;
+	const struct evidence *evidence;
 	struct vote vote;
 	enum fate fate;
 };
@@ -180,7 +211,7 @@ static size_t list_witnesses(const struct watched_monitor *wd, struct witness ou
 		const struct probe *probe = verdicts_voter(wd->v, wd->w->voter[i].key);
 		if (probe)
 			out[n++] = (struct witness){probe->region, &wd->w->voter[i],
-				wd->evidence[i].diagnosis.finding, ballots[i].vote, fates[i]};
+				&wd->evidence[i], ballots[i].vote, fates[i]};
 	}
 	qsort(out, n, sizeof(*out), by_region);
 	return n;
@@ -291,27 +322,77 @@ static bool supports(const struct witness *one, enum alert_kind kind)
 	return kind == ALERT_SLOW ? counts(one) && level_of(&one->vote) == LEVEL_SLOW : fails(one);
 }
 
-json_t *diagnosis_changes(const struct watched_monitor *wd, enum alert_kind kind, bool opens)
+static bool has_region(const json_t *change, const char *region)
 {
+	const json_t *name;
+	size_t i;
+
+	json_array_foreach (json_object_get(change, "regions"), i, name)
+		if (text_same(json_string_value(name), region))
+			return true;
+	return false;
+}
+
+/*
+ * The changes that the newest result of ONE still shows, as a new reference. A voter that has not
+ * worked since a restart has no finding, and takes those of its region from the alert's STORED ones.
+ */
+static json_t *present_changes(
+	const struct watched_monitor *wd, const struct witness *one, const json_t *stored)
+{
+	const struct diagnosis *d = &one->evidence->diagnosis;
+	const json_t *candidates = d->finding ? d->finding->changes : d->has_worked ? NULL : stored;
+	json_t *out = json_array(), *change;
+	struct expanded_result newest;
+	size_t i;
+
+	if (json_array_size(candidates) == 0 || !one->evidence->compact)
+		return out;
+	compact_result_read(one->evidence->compact, &wd->id, &newest);
+	json_array_foreach (candidates, i, change)
+		if ((d->finding || has_region(change, one->region)) &&
+			((d->finding && is_edit(change)) ||
+				changes_is_shown_by(change, &wd->entry->m, &newest.result)))
+			json_array_append(out, change);
+	expanded_result_clear(&newest);
+	return out;
+}
+
+static bool has_results(const struct watched_monitor *wd)
+{
+	for (int i = 0; i < wd->n_seated; i++)
+		if (wd->evidence[i].diagnosis.level != LEVEL_UNKNOWN)
+			return true;
+	return false;
+}
+
+json_t *diagnosis_changes(const struct watched_monitor *wd, enum alert_kind kind)
+{
+	if (kind != ALERT_SLOW && !can_be_outage(kind))
+		return json_array();
+	if (!has_results(wd))
+		return NULL;
 	struct witness all[VOTERS_MAX];
 	struct regional_changes found[VOTERS_MAX];
-	size_t n = kind == ALERT_SLOW || can_be_outage(kind) ? list_witnesses(wd, all) : 0,
-	       n_found = 0;
+	size_t n = list_witnesses(wd, all), n_found = 0;
 	int64_t began_at_ms = cause_began_at(wd->w, kind);
+	json_t *stored = alerts_changes(wd->v->c->alerts, kind, &wd->id), *lists = json_array();
 
-	for (size_t i = 0; i < n; i++)
-		if (all[i].finding && supports(&all[i], kind))
-			found[n_found++] =
-				(struct regional_changes){all[i].region, all[i].finding->changes,
-					all[i].finding->at_ms + 2 * detection_ms(wd) < began_at_ms};
+	for (size_t i = 0; i < n; i++) {
+		const struct finding *f = all[i].evidence->diagnosis.finding;
+		if (!supports(&all[i], kind))
+			continue;
+		json_array_append_new(lists, present_changes(wd, &all[i], stored));
+		found[n_found] =
+			(struct regional_changes){all[i].region, json_array_get(lists, n_found),
+				f && f->at_ms + 2 * detection_ms(wd) < began_at_ms};
+		n_found++;
+	}
 	json_t *changes = change_lists_combine(found, n_found, count_regions(all, n));
-	/* These alerts end with their cause, so their changes stay true after a restart. */
-	bool has_one_cause = alert_traits(kind)->outage || kind == ALERT_SLOW;
 
-	if (n_found > 0 || opens || !has_one_cause)
-		return changes;
-	json_decref(changes);
-	return NULL;
+	json_decref(lists);
+	json_decref(stored);
+	return changes;
 }
 
 /* Takes VALUE, which is as diagnosis.h describes it. */
@@ -332,7 +413,7 @@ void diagnosis_explain(const struct watched_monitor *wd, json_t *out)
 		if (!json_object_get(out, "regions"))
 			update_member(out, "regions", diagnosis_regions(wd, kind));
 		if (!json_object_get(out, "changes"))
-			update_member(out, "changes", diagnosis_changes(wd, kind, false));
+			update_member(out, "changes", diagnosis_changes(wd, kind));
 	}
 }
 
@@ -347,5 +428,5 @@ void verdicts_update_diagnosis(struct verdicts *v, json_t *alert)
 	if (!wd || !wd->w)
 		return;
 	update_member(alert, "regions", diagnosis_regions(wd, kind));
-	update_member(alert, "changes", diagnosis_changes(wd, kind, false));
+	update_member(alert, "changes", diagnosis_changes(wd, kind));
 }

@@ -2,7 +2,8 @@
 /*
  * Gives an alert the regions that see its outage, and what changed when their checks began to fail
  * (explain/changes.h). It only reads the watch: no decision depends on it, it causes no event, and
- * it reads nothing from the store. All is lost at a restart, except for what alerts have stored.
+ * it reads nothing from the store. All is lost at a restart, except for the changes that an alert
+ * has stored, and that new results still show.
  */
 #ifndef QUORATE_VERDICTS_DIAGNOSIS_H
 #define QUORATE_VERDICTS_DIAGNOSIS_H
@@ -18,6 +19,7 @@ struct diagnosis {
 	struct steadiness steadiness;
 	uint8_t level;           /* how bad its newest result is; see diagnosis.c */
 	uint8_t revision;        /* the lowest bits of the monitor's revision in that result */
+	bool has_worked;         /* since the coordinator's start, or since it got its seat */
 	struct finding *finding; /* NULL: nothing changed when it began to fail, or it works */
 };
 
@@ -34,7 +36,7 @@ bool diagnosis_voter_works(const struct watched_monitor *wd, int i);
  * removes the member, and NULL keeps it as it is.
  */
 json_t *diagnosis_regions(const struct watched_monitor *wd, enum alert_kind kind);
-json_t *diagnosis_changes(const struct watched_monitor *wd, enum alert_kind kind, bool opens);
+json_t *diagnosis_changes(const struct watched_monitor *wd, enum alert_kind kind);
 /* Adds both members of the open alerts to OUT, the explanation of the monitor. */
 void diagnosis_explain(const struct watched_monitor *wd, json_t *out);
 

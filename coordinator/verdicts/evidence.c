@@ -8,9 +8,11 @@
 
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/evidence_addresses.h"
+#include "coordinator/verdicts/failed_response.h"
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "quorate/duration.h"
 #include "quorate/sentence.h"
 
@@ -225,17 +227,18 @@ json_t *evidence_quorum(
 
 /* ---- what was observed */
 
-/* An alert has the first ones even if they are null, and the next ones if they are set. The last one becomes its text. */
+/* An alert has the first ones even if they are null, and the next ones if they are set. It only derives other members from the rest. */
 #define ALWAYS_OBSERVED 9
+#define OBSERVED        13
 static const char *const observed_members[] = {"address", "status", "value", "body_excerpt",
 	"certificate", "ping", "dns", "hops", "journey", "failed_requests", "measures", "addresses",
-	"response_headers", "detail"};
+	"response_headers", "detail", "verdict", "monitor_revision", "resolved"};
 
-/* These members of the newest result of the voter I. Parsing all of it would take longer. */
-static json_t *findings_of(const struct watched_monitor *wd, int i)
+/* These members of the result COMPACT. Parsing all of it would take longer. */
+static json_t *findings_of(const struct watched_monitor *wd, const char *compact)
 {
 	char *members = compact_result_pick(
-		wd->evidence[i].compact, &wd->id, observed_members, ARRAY_LEN(observed_members));
+		compact, &wd->id, observed_members, ARRAY_LEN(observed_members));
 	char *text = mem_printf("{%s}", members ? members : "");
 	json_t *findings = json_loads(text, 0, NULL);
 
@@ -281,7 +284,7 @@ static json_t *result_with(const struct watched_monitor *wd, enum alert_kind kin
 		}
 	}
 	if (best >= 0)
-		return findings_of(wd, best);
+		return findings_of(wd, wd->evidence[best].compact);
 	for (int i = 0; i < wd->w->n_voters && reason != REASON_OK; i++) {
 		result = evidence_result(wd, wd->w->voter[i].key);
 		if (evidence_addresses_have_reason(result, (enum reason)reason))
@@ -291,17 +294,36 @@ static json_t *result_with(const struct watched_monitor *wd, enum alert_kind kin
 	return NULL;
 }
 
+static void copy_observed(json_t *out, const json_t *result, size_t first)
+{
+	for (size_t k = first; k < OBSERVED; k++) {
+		json_t *member = json_object_get(result, observed_members[k]);
+		if (member || k < ALWAYS_OBSERVED)
+			json_object_set(out, observed_members[k], member ? member : json_null());
+		else
+			json_object_del(out, observed_members[k]);
+	}
+}
+
+/* The failure that a success has replaced last, if it is of this revision; a new reference. */
+static json_t *replaced_failure(const struct watched_monitor *wd)
+{
+	json_t *result = wd->last_failure ? findings_of(wd, wd->last_failure) : NULL;
+
+	if (value_int(result, "monitor_revision", UNSET) == wd->entry->m.revision)
+		return result;
+	json_decref(result);
+	return NULL;
+}
+
 json_t *evidence_observed(
 	const struct watched_monitor *wd, enum alert_kind kind, int reason, char *text, size_t room)
 {
 	json_t *out = json_object(), *result = result_with(wd, kind, reason), *member;
+	bool lacks_failure = kind == ALERT_FAILURES && (!result || reason == REASON_OK);
 
 	snprintf(text, room, "%s", reason_text_en((enum reason)reason));
-	for (size_t k = 0; k < ARRAY_LEN(observed_members) - 1; k++) {
-		member = json_object_get(result, observed_members[k]);
-		if (member || k < ALWAYS_OBSERVED)
-			json_object_set(out, observed_members[k], member ? member : json_null());
-	}
+	copy_observed(out, result, 0);
 	if ((member = json_object_get(result, "detail")))
 		snprintf(text, room, "%s", json_string_value(member));
 	evidence_addresses_format_reason(result, (enum reason)reason, text, room);
@@ -309,6 +331,13 @@ json_t *evidence_observed(
 	if (!result && kind == ALERT_FAILURES && (result = result_with(wd, kind, REASON_OK)) &&
 		(member = json_object_get(result, "address")))
 		json_object_set(out, "address", member);
+	json_t *failure = lacks_failure ? replaced_failure(wd) : NULL;
+
+	/* The address stays, because it decides which alerts wake together. */
+	if (failure)
+		copy_observed(out, failure, 1);
+	failed_response_describe(wd, failure ? failure : result, out);
+	json_decref(failure);
 	json_decref(result);
 	return out;
 }

@@ -11,6 +11,7 @@
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/certificates.h"
 #include "coordinator/verdicts/early_checks.h"
+#include "coordinator/verdicts/failed_response.h"
 #include "coordinator/verdicts/hosts.h"
 #include "coordinator/verdicts/share_evidence.h"
 #include "coordinator/verdicts/compact_result.h"
@@ -115,6 +116,7 @@ static void record_newest_result(
 						   : FAMILY_IPV4;
 	newest->previous_response_us = newest->compact ? newest->measured.response_us : UNSET;
 	newest->measured = measured_from_result(&wd->entry->m, r);
+	failed_response_keep(wd, newest, r);
 	compact_result_set(&newest->compact, &wd->id, text);
 }
 

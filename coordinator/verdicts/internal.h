@@ -30,7 +30,8 @@
 struct evidence {
 	char *compact;    /* see compact_result.h; NULL: there is none */
 	uint64_t network; /* hash of the network that it connected to; 0: it did not connect */
-	enum address_family family; /* of that address; FAMILY_AUTO: there is none */
+	enum address_family family : 8; /* of that address; FAMILY_AUTO: there is none */
+	bool has_failed;
 	uint32_t failure; /* the reason and status of its newest failure, as one number; 0: none */
 	struct measured measured;
 	int64_t previous_response_us; /* of the result before; UNSET: none */
@@ -82,6 +83,7 @@ struct watched_monitor {
 
 	/* Results and evaluation: changed by intake.c and verdicts.c. */
 	struct evidence *evidence; /* the newest result of each voter, in their order */
+	char *last_failure;        /* compact, and kept with the notes; see failed_response.h */
 	struct timer timer;        /* the next evaluation that no vote causes */
 	int64_t revised_at_ms; /* when the check of the monitor last changed; 0: not in this run */
 	bool open_when_revised[ALERT_KIND_COUNT]; /* the alerts that have been open since then */

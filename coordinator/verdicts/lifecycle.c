@@ -62,6 +62,7 @@ static void watched_free(struct watched_monitor *wd)
 	for (int i = 0; wd->w && i < wd->w->n_voters; i++)
 		evidence_clear(wd, &wd->evidence[i]);
 	free(wd->evidence);
+	free(wd->last_failure);
 	free(wd->seats);
 	free(wd->ancestor);
 	free(wd->unreachable);

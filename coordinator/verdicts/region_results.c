@@ -3,6 +3,7 @@
 
 #include "coordinator/verdicts/internal.h"
 #include "proto/base/clock.h"
+#include "quorate/minmax.h"
 
 #include <string.h>
 
@@ -14,6 +15,7 @@ struct ranked {
 	enum rank rank;
 	enum verdict verdict;
 	const struct evidence *evidence;
+	int64_t at_ms; /* as in struct region_result */
 };
 
 static enum rank rank_of(const struct watch *w, const struct watch_voter *voter, int64_t now_ms)
@@ -36,6 +38,13 @@ static enum rank rank_of(const struct watch *w, const struct watch_voter *voter,
 	}
 }
 
+static int64_t finding_began_at(const struct watch_voter *voter)
+{
+	return voter->scheduled.verdict == VERDICT_DOWN && voter->failing.first_ms != 0
+		       ? voter->failing.first_ms
+		       : voter->scheduled.started_at_ms;
+}
+
 static bool precedes(const struct ranked *a, const struct ranked *b)
 {
 	int order = strcmp(a->region, b->region);
@@ -56,7 +65,7 @@ static size_t list_voters(const struct watched_monitor *wd, struct ranked out[VO
 		if (!probe)
 			continue;
 		struct ranked one = {probe->region, rank_of(wd->w, voter, now_ms),
-			voter->scheduled.verdict, &wd->evidence[i]};
+			voter->scheduled.verdict, &wd->evidence[i], finding_began_at(voter)};
 		size_t at = n++;
 
 		for (; at > 0 && precedes(&one, &out[at - 1]); at--)
@@ -70,7 +79,7 @@ static size_t list_voters(const struct watched_monitor *wd, struct ranked out[VO
 static struct region_result combine(const struct ranked *voters, size_t n)
 {
 	struct region_result out = {
-		voters->region, VERDICT_NONE, voters->rank == RANK_COUNTS, UNSET, UNSET};
+		voters->region, VERDICT_NONE, voters->rank == RANK_COUNTS, UNSET, UNSET, INT64_MIN};
 	size_t up = 0, down = 0, i;
 
 	if (voters->rank == RANK_NO_RESULT)
@@ -86,6 +95,9 @@ static struct region_result combine(const struct ranked *voters, size_t n)
 		}
 	}
 	out.verdict = 2 * down > i ? VERDICT_DOWN : up == i ? VERDICT_UP : VERDICT_WARNING;
+	while (i-- > 0)
+		if ((voters[i].verdict == VERDICT_DOWN) == (out.verdict == VERDICT_DOWN))
+			out.at_ms = max_i64(out.at_ms, voters[i].at_ms);
 	return out;
 }
 
@@ -116,18 +128,19 @@ bool region_results_may_fail(const struct verdicts *v, const struct id *monitor)
 
 const char *region_results_sole_failure(const struct region_results *all)
 {
-	const char *failing = NULL;
-	bool another_works = false;
+	const struct region_result *failing = NULL;
+	int64_t worked_at_ms = INT64_MIN;
 
 	for (const struct region_result *r = all->item; r < all->item + all->n; r++) {
 		if (r->verdict == VERDICT_DOWN && failing)
 			return NULL;
 		if (r->verdict == VERDICT_DOWN)
-			failing = r->region;
-		else if (r->verdict != VERDICT_NONE)
-			another_works = true;
+			failing = r;
+		else
+			worked_at_ms = max_i64(worked_at_ms, r->at_ms);
 	}
-	return another_works ? failing : NULL;
+	/* The regions notice an outage one after the other, so older successes prove nothing. */
+	return failing && worked_at_ms > failing->at_ms ? failing->region : NULL;
 }
 
 json_t *region_result_json(const struct region_result *r)

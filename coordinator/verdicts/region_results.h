@@ -15,6 +15,8 @@ struct region_result {
 	bool counts;         /* the verdict comes from probes whose votes count */
 	int64_t response_us; /* of its fastest successful check; UNSET: none */
 	int64_t previous_us; /* of the check before that one; UNSET: none */
+	/* DOWN: when its failures began. Otherwise: when its newest successful check began. */
+	int64_t at_ms;
 };
 
 struct region_results {
@@ -26,7 +28,7 @@ void region_results_read(
 	const struct verdicts *v, const struct id *monitor, struct region_results *out);
 /* False if no region of MONITOR fails. This is much faster than region_results_read(). */
 bool region_results_may_fail(const struct verdicts *v, const struct id *monitor);
-/* The only region that fails, if another one works; otherwise NULL. */
+/* The only region that fails, if another one has worked since its failure began; or NULL. */
 const char *region_results_sole_failure(const struct region_results *all);
 /* {"region", "verdict", "counts", "response_us"}, as a new reference. */
 json_t *region_result_json(const struct region_result *r);

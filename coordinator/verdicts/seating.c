@@ -151,8 +151,10 @@ void seating_release_notes(struct watched_monitor *wd, int64_t now_ms)
 		return;
 	watch_set_notes(wd->w, are_needed ? notes : NULL, NULL);
 	free(rare);
-	if (!are_needed)
-		free(notes);
+	if (are_needed)
+		return;
+	free(notes);
+	mem_set(&wd->last_failure, NULL);
 }
 
 void seating_free_watch(struct watched_monitor *wd)

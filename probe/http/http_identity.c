@@ -13,6 +13,9 @@ static const char *const names[] = {
 	"X-Request-Id", "Request-Id", "X-Correlation-Id",
 	"CF-Ray",                                             /* Cloudflare */
 	"X-Amz-Cf-Id", "X-Amzn-RequestId", "X-Amz-Request-Id", /* CloudFront, API Gateway, S3 */
+	"Apigw-Requestid",                                    /* API Gateway's HTTP APIs */
+	"CDN-RequestId",                                      /* bunny.net */
+	"x-ms-request-id", "X-GitHub-Request-Id",
 	"X-Azure-Ref", "X-Cloud-Trace-Context", "Akamai-GRN",
 	"X-Vercel-Id", "X-NF-Request-Id", "Fly-Request-Id", "X-Varnish",
 	"Server", "Retry-After", "X-Served-By",

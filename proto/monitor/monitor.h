@@ -69,6 +69,8 @@ bool monitor_may_repeat_request(const struct monitor *m);
 /* Calls FN for each credential that is set in M; see schema_each_credential(). */
 void monitor_each_credential(
 	const struct monitor *m, const char *path, credential_fn fn, void *arg);
+/* Whether a check of M may log in, so that its response may be private. In doubt it does. */
+bool monitor_may_send_credentials(const struct monitor *m);
 bool monitor_uses_secret(const struct monitor *m, const char *name);
 /* Adds a warning for each inline credential in M that should be a secret. */
 void monitor_warn(const struct monitor *m, const char *path, struct problems *warnings);

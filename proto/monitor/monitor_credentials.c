@@ -36,6 +36,41 @@ bool monitor_uses_secret(const struct monitor *m, const char *name)
 	return search.found;
 }
 
+/* Any other header, and any body, can be an API key or a password. */
+static void note_credential(void *found, const struct credential_place *at)
+{
+	static const char *const public_headers[] = {"Accept", "Accept-Language", "Accept-Encoding",
+		"User-Agent", "Cache-Control", "Pragma", "Content-Type", "Referer", "Origin",
+		"Host"};
+	bool is_public = false;
+
+	for (size_t i = 0; at->member && !at->secret && i < ARRAY_LEN(public_headers); i++)
+		is_public |= strcasecmp(at->member, public_headers[i]) == 0;
+	*(bool *)found |= !is_public;
+}
+
+static bool query_may_have_credentials(const char *url)
+{
+	static const char *const words[] = {"key", "token", "secret", "pass", "auth", "sig"};
+	const char *query = url ? strchr(url, '?') : NULL;
+
+	for (size_t i = 0; query && i < ARRAY_LEN(words); i++)
+		if (strcasestr(query, words[i]))
+			return true;
+	return false;
+}
+
+bool monitor_may_send_credentials(const struct monitor *m)
+{
+	const struct journey_step *steps = m->steps.item;
+	bool found = m->request->auth.user || query_may_have_credentials(m->target);
+
+	for (size_t i = 0; i < m->steps.n; i++)
+		found |= steps[i].json || query_may_have_credentials(steps[i].url);
+	monitor_each_credential(m, "", note_credential, &found);
+	return found;
+}
+
 static void warn(void *arg, const struct credential_place *at)
 {
 	const char *const *name = at->field->sensitive;

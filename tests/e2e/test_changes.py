@@ -13,6 +13,7 @@ from peers import Nginx, Receiver, server
 
 STEADY = 10
 MAIN, SECOND, THIRD, UNUSED, PARKED = "127.0.5.1", "127.0.5.2", "127.0.5.3", "127.0.5.4", "127.0.5.99"
+PROVIDER_IDS = ["Apigw-Requestid", "CDN-RequestId", "x-ms-request-id", "X-GitHub-Request-Id"]
 WORKS, FAILS = 'location / { return 200 "Add to cart"; }', "return 503;"
 
 
@@ -43,6 +44,7 @@ def cases(port: int) -> dict[str, Case]:
         "slow": Case(["the time of the transfer, from "], (WORKS, slow), expect={"response_time": {"warning": "800ms"}}),
         # These fail too, but nothing that was steady has changed.
         "plain": Case([], (WORKS, 'add_header X-Request-Id req-7f3a always; add_header Set-Cookie session=s3cr3t always;'
+                                  + "".join(f"add_header {name.upper()} 1 always;" for name in PROVIDER_IDS) +
                                   'add_header Via "1.1 inner-proxy" always; return 500 "pool exhausted";')),
         "pool": Case([], addresses=([MAIN, SECOND], [SECOND, MAIN])),
         "shrunk": Case([], addresses=([MAIN, SECOND], [THIRD, MAIN, SECOND])),
@@ -161,12 +163,23 @@ def test_changes(lab: Lab) -> None:
         check(len(words) == len(expected) and all(map(str.startswith, words, expected)), f"{name}: {words}, and not {expected}")
     judge_views(lab, c, receiver, first_alerts())
 
+    judge_restart(c, first_alerts())
+
     world.cases["moved"] = Case([], addresses=([MAIN], [UNUSED]))
     world.set_names(1)
-    edit(c, "edited", expect=expect | {"body_contains": "Add to trolley"})
-    for name in "edited", "moved":
-        path = f"/api/v1/alerts/{first_alerts()[name]['case']}"
-        wait_for(lambda path=path: "changes" not in c.api.must("GET", path), f"{name} to fail otherwise, without its old change", 60)
+    path = f"/api/v1/alerts/{first_alerts()['moved']['case']}"
+    wait_for(lambda: "changes" not in c.api.must("GET", path), "the site to fail otherwise, without its old change", 60)
+
+
+def judge_restart(c: Coordinator, alerts: dict[str, Any]) -> None:
+    """The results after a restart still show each change, except for the edit."""
+    c.stop()
+    c.start()
+    for name in "moved", "replaced", "untrusted", "login", "edited":
+        wait_for(lambda name=name: any(v["fate"] == "counted" and v.get("detail") for v in c.explain(name)["votes"]), f"a new vote on {name}", 60)
+    for name, kinds in ("moved", ["address"]), ("replaced", ["certificate"]), ("untrusted", ["certificate"]), ("login", ["redirect"]), ("edited", []):
+        path = f"/api/v1/alerts/{alerts[name]['case']}"
+        wait_for(lambda path=path, kinds=kinds: [change["what"] for change in c.api.must("GET", path).get("changes", [])] == kinds, f"the changes of {name}", 30)
 
 
 def judge_views(lab: Lab, c: Coordinator, receiver: Receiver, alerts: dict[str, Any]) -> None:
@@ -182,8 +195,12 @@ def judge_views(lab: Lab, c: Coordinator, receiver: Receiver, alerts: dict[str, 
     equal(c.api.must("GET", moved + "?lang=ja")["changes"][0]["words"], f"アドレス（{MAIN} → {PARKED}）（3リージョン中3）", "the change in Japanese")
     check(MAIN not in str(c.api.must("GET", moved + "?audience=customer")), "a customer sees no address")
 
-    headers = {"X-Request-Id": "req-7f3a", "Server": "nginx", "Via": "1.1 inner-proxy"}
+    address = alerts["pool"]["observed"]["address"]
+    check(f"Address: {address} (the name has 2 addresses)" in receiver.messages(case=alerts["pool"]["case"])[0].json["text"], "the address that has failed")
+    equal(alerts["plain"]["observed"].get("address_count"), None, "a name with one address")
+
+    headers = {"X-Request-Id": "req-7f3a", "Server": "nginx", "Via": "1.1 inner-proxy"} | dict.fromkeys(PROVIDER_IDS, "1")
     equal({h["name"]: h["value"] for h in alerts["plain"]["observed"]["response_headers"]}, headers, "the headers")
     check("X-Request-Id: req-7f3a" in lab.cli(c, "alert", "show", alerts["plain"]["case"]).stdout, "the request's id in `alert show`")
-    equal([h["name"] for h in c.api.must("GET", plain + "?audience=customer")["observed"]["response_headers"]], ["X-Request-Id", "Server"], "a customer's headers")
+    equal([h["name"] for h in c.api.must("GET", plain + "?audience=customer")["observed"]["response_headers"]], ["X-Request-Id", *PROVIDER_IDS, "Server"], "a customer's headers")
     check(not any("s3cr3t" in read(os.path.join(lab.dir, "log", name)) for name in os.listdir(lab.file("log"))) and "s3cr3t" not in str(alerts), "no cookie")

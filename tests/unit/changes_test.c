@@ -132,7 +132,7 @@ static const struct row {
 
 	{"a new redirect", NULL, HOPS(HOP(SHOP, 200, AT(A))), DOWN("content.missing") HOPS(LEADS(LOGIN "?next=secret")), "a new redirect to " LOGIN},
 	{"another redirect", NULL, HOPS(LEADS(SHOP "en/")), DOWN("content.missing") HOPS(LEADS(LOGIN)), "the redirect, from " SHOP "en/ to " LOGIN},
-	{"a redirect is gone", NULL, HOPS(LEADS(LOGIN)), DOWN("content.missing") HOPS(HOP(SHOP, 200, AT(A))), "the redirect to " LOGIN " is gone"},
+	{"a redirect is gone", NULL, HOPS(LEADS(LOGIN)), DOWN("content.missing") "'status':200," HOPS(HOP(SHOP, 200, AT(A))), "the redirect to " LOGIN " is gone"},
 	{"a token in the query", HOPS(LEADS(LOGIN "?t=1")), HOPS(LEADS(LOGIN "?t=2")), DOWN("http.status") HOPS(LEADS(LOGIN "?t=3#x")), ""},
 	{"a token in the query hides no change", HOPS(LEADS(SHOP "a?t=1")), HOPS(LEADS(SHOP "a?t=2")), DOWN("http.status") HOPS(LEADS(LOGIN)),
 		"the redirect, from " SHOP "a to " LOGIN},
@@ -160,6 +160,10 @@ static char *compare(const struct steadiness *s, const struct row *row, int64_t 
 	changes_find(&(struct result_comparison){&m, &working, &failing, s,
 			     failing.verdict == VERDICT_WARNING, now_ms},
 		changes);
+	for (size_t i = 0; i < json_array_size(changes); i++) {
+		assert_true(changes_is_shown_by(json_array_get(changes, i), &m, &failing));
+		assert_false(changes_is_shown_by(json_array_get(changes, i), &m, &working));
+	}
 	result_clear(&working);
 	result_clear(&failing);
 	monitor_clear(&m);
@@ -193,6 +197,40 @@ static void only_steady_facts_are_reported(void **state UNUSED)
 		steadiness_restart(&s);
 		add_results(&s, row->working, 1, START_MS);
 		assert_words(compare(&s, row, START_MS, NOTIFICATION_ENGLISH), "", row->title);
+	}
+}
+
+static void a_pool_moves_when_all_its_addresses_are_gone(void **state UNUSED)
+{
+	// clang-format off
+#define NEW "192.0.2.50"
+	/* Each letter is a working result at one address. */
+	static const struct {
+		const char *history, *failing, *words;
+	} table[] = {
+		{"abababababab", AT(NEW) ONLY(NEW), "the address, from " B " to " NEW},
+		{"aabbbaaaabaaa", AT(NEW) HAS("shop.example", "'192.0.2.51','" NEW "'"), "the address, from " A " to " NEW},
+		{"a6a6a6a6a6a6", AT("[2001:db8::2]") ONLY("2001:db8::2"), "the address, from " V6 " to 2001:db8::2"},
+		{"a6a6a6a6a6a6a", AT(NEW) HAS("shop.example", "'" NEW "','" V6 "'"), ""},
+		{"abababababab", AT(NEW) HAS("shop.example", "'" NEW "','" A "'"), ""},
+		{"abababababab", AT(A) ONLY(A), ""},
+		{"ababababab", AT(NEW) ONLY(NEW), ""},
+		{"aaabbbbbbbbbbbb", AT(NEW) ONLY(NEW), ""},
+		{"ababababababcabcabcabcabc", AT(NEW) ONLY(NEW), ""},
+		{"abcdeabcdeabcdeabcde", AT(NEW) ONLY(NEW), ""},
+	};
+	static const char *const at[128] = {['a'] = AT(A), ['b'] = AT(B), ['c'] = AT(C), ['d'] = AT("192.0.2.4"), ['e'] = AT("192.0.2.5"), ['6'] = AT("[" V6 "]")};
+	// clang-format on
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		char *failing = mem_printf(DOWN("tcp.refused") "%s", table[i].failing);
+		struct row row = {.failing = failing};
+		struct steadiness s = {0};
+		for (const char *letter = table[i].history; *letter; letter++)
+			add_results(&s, row.working = at[(int)*letter], 1, START_MS);
+		assert_words(compare(&s, &row, START_MS, NOTIFICATION_ENGLISH), table[i].words,
+			table[i].history);
+		free(failing);
 	}
 }
 
@@ -279,6 +317,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_steady_facts_are_reported),
+		cmocka_unit_test(a_pool_moves_when_all_its_addresses_are_gone),
 		cmocka_unit_test(a_change_is_remembered_for_a_day),
 		cmocka_unit_test(confirmation_rounds_make_nothing_steady),
 		cmocka_unit_test(an_old_peak_is_forgotten),

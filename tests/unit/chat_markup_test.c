@@ -24,6 +24,7 @@ static const struct {
 } messages[] = {
 	{"name", OPENED(ALERT(BAIT, "", "")), NULL, true},
 	{"reason", OPENED(ALERT("shop", BAIT, "")), NULL, false},
+	{"page title", OPENED("{\"observed\":{\"title\":\"" BAIT "\"}}"), NULL, false},
 	{"digest", DIGEST(ALERT(BAIT, "", "")), NULL, false},
 	{"template", OPENED(ALERT("shop", BAIT, "")), "{{url}} {{reason}}", true},
 	{"template with the text", OPENED(ALERT("shop", BAIT, "")), "{{text}}", true},

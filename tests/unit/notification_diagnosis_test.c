@@ -22,7 +22,7 @@
 #define MOVED    "{'what':'address','from':'10.0.0.12','to':'10.0.0.99'," IN_TWO "}"
 #define HOSTILE  "{'what':'redirect','to':'https://x.example/<!channel>@everyone'," IN_TWO "}"
 #define EDITED   "{'what':'edit','options':['timeout'],'before_ms':5000," IN_TWO "}"
-#define RESPONSE "'observed':{'body_excerpt':'pool <!here> exhausted','response_headers':[{'name':'Via','value':'1.1 inner'},{'name':'X-Served-By','value':'inner-3'},{'name':'X-Cache','value':'MISS from inner'},{'name':'Cache-Status','value':'inner; hit'},{'name':'CF-Ray','value':'8f1-NRT'}]}"
+#define RESPONSE "'observed':{'title':'Busy <!here> @everyone','address':'[2001:db8::1]:443','address_count':2,'body_excerpt':'pool <!here> exhausted','response_headers':[{'name':'Via','value':'1.1 inner'},{'name':'X-Served-By','value':'inner-3'},{'name':'X-Cache','value':'MISS from inner'},{'name':'Cache-Status','value':'inner; hit'},{'name':'CF-Ray','value':'8f1-NRT'}]}"
 #define PATHS    "'paths':{'failing':{'probe':'tokyo-1','region':'tokyo','address':'192.0.2.1','port':443,'hops':[{'address':'198.18.0.1'},{'address':'<!here>@everyone'}]}}"
 #define OTHER_ROWS \
 	"'reason':{'code':'tcp.timeout'}," PATHS "," \
@@ -39,6 +39,7 @@ static const struct sample plain = {STATUS_503, TWO_DOWN},
 	traced = {"down", "tcp.timeout", "no response", TWO_DOWN ",'observed':{'address':'192.0.2.1:443'}," PATHS},
 	traced_elsewhere = {"down", "tcp.timeout", "no response", TWO_DOWN ",'observed':{'address':'192.0.2.2:443'}," PATHS},
 	contradicted = {"down", "l3.prohibited", "192.0.2.1:443: rejected, reported by 198.18.9.2", TWO_DOWN "," PATHS},
+	named_address = {"down", "tcp.refused", "refused by 192.0.2.1:443", TWO_DOWN ",'observed':{'address':'192.0.2.1:443','address_count':2}"},
 	traced_earlier = {STATUS_503, TWO_DOWN "," PATHS},
 	regional = {"regional", "http.status", "down only as seen from tokyo",
 		"'votes':[{'region':'tokyo','verdict':'down','fate':'counted','reason':'http.status','detail':'status 502, expected 200'}]"};
@@ -94,6 +95,14 @@ static void each_reader_gets_its_rows(void **state UNUSED)
 		{&diagnosed, OPENED, {0},
 			"\nSeen from: paris, tokyo\nWorks from: ohio\nNo result yet: lima, perth\n",
 			"exhausted"},
+		{&diagnosed, OPENED, {0},
+			"\nPage title: Busy <!here> @everyone\nAddress: [2001:db8::1]:443 (the name has 2 "
+			"addresses)\n",
+			NULL},
+		{&named_address, OPENED, {0}, "refused by 192.0.2.1:443", "Address"},
+		{&diagnosed, OPENED, {.audience = NOTIFICATION_FOR_CUSTOMERS}, NULL, "Busy"},
+		{&diagnosed, OPENED, {.audience = NOTIFICATION_FOR_CUSTOMERS}, NULL, "2001:db8"},
+		{&diagnosed, RECOVERED, {0}, NULL, "Busy"},
 		{&plain, OPENED, {0}, "\nSeen from: paris, tokyo\n", "Works from"},
 		{&regional, OPENED, {0}, "\nError: status 502, expected 200\n", NULL},
 		{&traced, OPENED, {0}, "\nWhere it stops: from tokyo, the last router ", "tokyo-1"},
@@ -203,7 +212,7 @@ static void all_rows_fit(void **state UNUSED)
 		make(notification_of, fullest_message(), (struct notification_style){0});
 
 	notification_add_response(n);
-	assert_in_range(n->n, 18, NOTIFICATION_ROWS_MAX);
+	assert_in_range(n->n, 20, NOTIFICATION_ROWS_MAX);
 	notification_free(n);
 }
 
@@ -284,6 +293,31 @@ static void a_digest_states_a_shared_trace_once(void **state UNUSED)
 	}
 }
 
+static void pagerduty_gets_the_facts_as_data(void **state UNUSED)
+{
+	static char key[] = "key";
+
+	for (int audience = 0; audience < 2; audience++) {
+		json_t *message = message_of(&diagnosed, events);
+		char *text = pager_event(
+			&(struct pager_options){.key = key, .style.audience = audience}, message);
+		json_t *event = json_loads(text, 0, NULL);
+		const json_t *details = value_at(event, "payload.custom_details");
+		bool is_customer = audience == NOTIFICATION_FOR_CUSTOMERS;
+		assert_string_equal(
+			strrchr(value_text(event, "payload.summary", ""), ':'), ": status 503");
+		assert_true(json_equal(
+			value_at(details, "regions"), value_at(message, "data.regions")));
+		assert_int_equal(json_array_size(value_at(details, "changes")), 3);
+		assert_int_equal(json_array_size(value_at(details, "response_headers")),
+			is_customer ? 1 : 5);
+		assert_text(text, is_customer ? NULL : "Page title: Busy",
+			is_customer ? "10.0.0." : "exhausted");
+		json_decref(event);
+		json_decref(message);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -295,6 +329,7 @@ int main(void)
 		cmocka_unit_test(the_link_survives_every_limit),
 		cmocka_unit_test(a_digest_states_a_shared_change_once),
 		cmocka_unit_test(a_digest_states_a_shared_trace_once),
+		cmocka_unit_test(pagerduty_gets_the_facts_as_data),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -124,6 +124,8 @@ OBJECT(observed) = {
 	{"accepted?", "compared", "Of an alert `changed`: the value before."},
 	{"failed_requests?", "result", NULL},
 	{"response_headers?", "result", NULL},
+	{"title?", "text", "At most 80 bytes of the HTML title in the excerpt. Absent if it only repeats the status, if the monitor may send credentials, and for customers."},
+	{"address_count?", "integer", "The number of addresses of the failed name, if it has several. Not for customers."},
 	{"addresses?", "result", NULL},
 	{"journey?", "result|null", NULL},
 	END};

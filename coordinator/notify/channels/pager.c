@@ -38,20 +38,33 @@ static const struct schema options_schema = {.name = "pagerduty", .fields = opti
 
 /* ---- events */
 
-/* What people see of the incident. */
-static json_t *payload_of(
-	const struct pager_options *options, const struct notification *notification)
+/* The alert of NOTIFICATION has only what its audience may see. */
+static json_t *details_of(const struct notification *notification)
 {
 	const struct alert *alert = &notification->event.alert;
 	char *text = notification_text(notification);
-	char *summary = paging_title(notification, (enum pager_incidents)options->incidents);
-	json_t *payload = json_pack("{s:s, s:s, s:s, s:s, s:{s:s}}", "summary", summary, "source",
+	json_t *observed = json_block_load(&alert->observed);
+	json_t *details = json_pack("{s:s, s:o*, s:o*, s:O*}", "text", text, "regions",
+		json_block_load(&alert->regions), "changes", json_block_load(&alert->changes),
+		"response_headers", json_object_get(observed, "response_headers"));
+
+	json_decref(observed);
+	free(text);
+	return details;
+}
+
+/* What people see of the incident. */
+static json_t *payload_of(const struct notification *notification)
+{
+	const struct alert *alert = &notification->event.alert;
+	char *summary = paging_title(notification, PAGE_TRIGGER);
+	json_t *payload = json_pack("{s:s, s:s, s:s, s:s, s:o}", "summary", summary, "source",
 		alert->monitor.name ? alert->monitor.name : "quorate", "severity",
 		paging_severity(alert->severity), "timestamp",
-		value_text(notification->message, "timestamp", ""), "custom_details", "text", text);
+		value_text(notification->message, "timestamp", ""), "custom_details",
+		details_of(notification));
 
 	free(summary);
-	free(text);
 	return payload;
 }
 
@@ -63,7 +76,7 @@ static char *event_of(const struct pager_options *options, const struct paging_e
 		paging_action_names[page->action], "dedup_key", incident);
 
 	if (page->action == PAGE_TRIGGER)
-		json_object_set_new(event, "payload", payload_of(options, notification));
+		json_object_set_new(event, "payload", payload_of(notification));
 	if (notification->url && !page->precedes_trigger)
 		json_object_set_new(event, "links",
 			json_pack("[{s:s, s:s}]", "href", notification->url, "text",

@@ -86,16 +86,18 @@ const char *paging_severity(enum severity severity)
 }
 
 /* An incident that stands for several alerts begins with what they share. */
-char *paging_title(const struct notification *n, enum pager_incidents incidents)
+char *paging_title(const struct notification *n, enum page_action action)
 {
 	const struct alert *alert = &n->event.alert;
 	long long count = value_int(n->event.incident, "open", 0);
 	bool ja = n->language == NOTIFICATION_JAPANESE,
 	     is_blind = alert->kind == ALERT_UNDETERMINED && alert->severity == SEVERITY_UNKNOWN;
 	bool is_partial = alert->kind == ALERT_FAILURES;
-	bool is_per_cause = incidents == INCIDENTS_PER_CAUSE && n->event.topic == TOPIC_ALERT;
-	char *reason =
-		count > 1 || is_blind || is_per_cause ? short_reason(alert, n->language) : NULL;
+	/* The reason would contradict the headline of a recovery. */
+	bool is_failure = action == PAGE_TRIGGER && n->event.topic == TOPIC_ALERT;
+	char *reason = count > 1 || is_blind ? short_reason(alert, n->language)
+		       : is_failure          ? notification_format_reason(n)
+					     : NULL;
 	const char *host = n->for_customer ? "" : value_text(n->event.incident, "host", ""),
 		   *children = notification_row_text(n, LABEL_CHILDREN);
 	char *title = mem_strdup("");

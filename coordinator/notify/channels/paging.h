@@ -25,8 +25,8 @@ extern const char *const paging_action_names[PAGE_NONE];
 enum page_action paging_action(const struct notification *n);
 /* "critical", "warning" or "error". */
 const char *paging_severity(enum severity severity);
-/* The title of the incident; the caller frees it. */
-char *paging_title(const struct notification *n, enum pager_incidents incidents);
+/* The title of the incident in a request with ACTION; the caller frees it. */
+char *paging_title(const struct notification *n, enum page_action action);
 
 struct paging_event {
 	const struct notification *notification;

@@ -149,10 +149,7 @@ static json_t *plain_body(const struct webhook_options *options, const struct pa
 {
 	const struct notification *n = page->notification;
 	char *key = incident_key_of(n), *text = notification_text(n);
-	/* A title per cause ends with the failure, which would contradict a recovery. */
-	bool names_cause =
-		options->incidents == INCIDENTS_PER_CAUSE && page->action == PAGE_TRIGGER;
-	char *title = paging_title(n, names_cause ? INCIDENTS_PER_CAUSE : INCIDENTS_PER_ALERT);
+	char *title = paging_title(n, page->action);
 	json_t *body = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s*, s:s*}", "action",
 		webhook_pager_action(options, page->action), "key", key, "title", title, "text",
 		text, "severity", paging_severity(n->event.alert.severity), "timestamp",

@@ -221,6 +221,7 @@ export default {
   'channels.formerly': 'このチャネルの以前の名前です。その名前で送信待ちのメッセージも、このチャネルから送ります。',
   'channels.kinds':
     'このチャネルが受け取るアラートの種類です（down、slow、certificate など。coordinator はコーディネーター自身に関するメッセージです）。デフォルトはすべてです。',
+  'channels.page_title': '失敗した HTML ページのタイトルをメッセージに含めます。SMS、電話、顧客向けのメッセージには含めません。',
   'channels.mass_flips':
     '多数のモニターが同時にダウンしたため保留されたアラートを、1 件ずつ通知するか、組織ごとに 1 通にまとめるかを選びます。ダイジェストを使わないチャネルに適用されます。',
   'channels.digest':

@@ -137,6 +137,7 @@ export default {
   l_subscribers_a_day: 'Mails to subscribers per day',
   l_api_url: 'API URL',
   l_account: 'Account',
+  l_page_title: 'Show the title of an error page',
   l_mass_flips: 'When many monitors fail at once',
   l_digest: 'Digest',
   l_critical: 'Critical',

@@ -136,6 +136,7 @@ export default {
   l_subscribers_a_day: '購読者への 1 日の送信上限',
   l_api_url: 'API の URL',
   l_account: 'アカウント',
+  l_page_title: 'エラーページのタイトルを表示',
   l_mass_flips: '多数のモニターが同時に停止したとき',
   l_digest: 'ダイジェスト',
   l_critical: '重大',

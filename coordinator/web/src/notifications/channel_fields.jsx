@@ -23,6 +23,7 @@ const ACCOUNTS = { email: { sender: 'email', key: 'server', logIn: ['user', 'pas
 function unused(type, channel) {
   if (type === 'webhook')
     return channel.format === PAGER.format ? ['digest', 'mass_flips'] : ['actions', 'incidents', 'language', 'audience'];
+  if (type === 'sms' || type === 'phone') return ['page_title', ...(CHANNEL_TYPES[type]?.unused ?? [])];
   if (type !== 'email') return CHANNEL_TYPES[type]?.unused ?? [];
   const google = ['refresh_token', 'service_account', 'private_key'];
   if (!channel.oauth) return ['tenant', 'client_id', 'client_secret', 'auth_url', ...google];
@@ -131,8 +132,8 @@ export function channelFields(channel, schema, c) {
       ...(channel.format === PAGER.format ? ['incidents', 'body', 'actions'] : []),
       ...(account?.logIn ?? ['token', 'secret_key', 'client_secret', 'private_key']),
     ],
-    parts: { channel_message: ['language', 'audience', 'subject', 'text', 'html'] },
-    omit: ['formerly', 'headers', ...(channel.customer ? ['audience'] : []), ...hidden], // headers must be a secret, whose text cannot be an object
+    parts: { channel_message: ['language', 'audience', 'page_title', 'subject', 'text', 'html'] },
+    omit: ['formerly', 'headers', ...(channel.customer ? ['audience', 'page_title'] : []), ...hidden], // headers must be a secret, whose text cannot be an object
     controls,
   };
 }
