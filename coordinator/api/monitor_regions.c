@@ -52,8 +52,8 @@ static void counts_cb(void *arg, enum store_error error UNUSED, const json_t *li
 			items, region_json(&now.item[i], true,
 				       item_with(list, "region", now.item[i].region)));
 	json_array_foreach (list, i, row) {
-		const struct region_result former = {
-			member_text_or_empty(row, "region"), VERDICT_NONE, false, UNSET, UNSET};
+		const struct region_result former = {member_text_or_empty(row, "region"),
+			VERDICT_NONE, false, UNSET, UNSET, INT64_MIN};
 
 		if (former.region[0] && strcmp(former.region, STORE_WITNESS_REGION) != 0 &&
 			!item_with(items, "region", former.region))

@@ -8,7 +8,7 @@
  * with the id of its position, so that a reader can resume before it has had an event.
  *
  * GET /api/v1/stream has the same events, and every BEAT_MS one more, "beat": {"at", "judged_at": when monitors were last judged,
- * "mark": a text that changes with the state of any monitor or probe; for customers there is none}. A page in a browser does not
+ * "mark": a text that changes with the state of any monitor or probe, or with its failing regions; for customers there is none}. A page in a browser does not
  * see the comments that keep a connection alive. The beat tells it that what it shows is the present.
  *
  * A replay waits for its reader (a timer looks at the backlog); a live event does not: who cannot
@@ -137,6 +137,7 @@ static uint64_t state_of_everything(struct coordinator *c)
 	for (size_t i = 0; i < ARRAY_LEN(counts.by_state); i++)
 		hash = mix(hash, counts.by_state[i]);
 	hash = mix(mix(mix(hash, counts.transitions), counts.held), counts.sight_lost);
+	hash = mix(hash, counts.turning_votes); /* a failure shows before it is confirmed */
 	for (struct probe *p = NULL; (p = registry_next_probe(c->registry, p));) {
 		fleet_facts(c->fleet, p, &facts);
 		hash = mix(hash, facts.standing);

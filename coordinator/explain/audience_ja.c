@@ -38,6 +38,21 @@ static const char *const other_reasons[][2] = {
 	// clang-format on
 };
 
+/* What ENGLISH adds to the fixed sentence of CODE, with which it may begin. The caller frees it. */
+static char *without_sentence(const char *code, const char *english)
+{
+	enum reason reason = code ? reason_find(code) : REASON_COUNT;
+	size_t n = reason != REASON_COUNT ? strlen(reason_text_en(reason)) : 0;
+
+	if (n == 0 || strncmp(english, reason_text_en(reason), n) != 0)
+		return mem_strdup(english);
+	const char *rest = english + n;
+
+	if (strncmp(rest, " (", 2) == 0 && strchr(rest, ')') == rest + strlen(rest) - 1)
+		return mem_strndup(rest + 2, strlen(rest) - 3);
+	return mem_strdup(strncmp(rest, ": ", 2) == 0 ? rest + 2 : english);
+}
+
 /*
  * JA, the sentence for the reason CODE, with the facts of the ENGLISH text: the name of a journey's
  * step ("step 'NAME': …") comes before it, and the first line that a program wrote after it. The
@@ -58,9 +73,10 @@ static char *with_facts(const char *ja, const char *code, const char *english, b
 	bool has_facts = strpbrk(rest, "0123456789\"") || strstr(rest, " '") ||
 			 (code && strncmp(code, "probe.", 6) == 0);
 	char *facts = only_japanese ? facts_only_japanese(rest) : facts_japanese(rest);
-	char *text = facts || (has_facts && !only_japanese)
-			     ? mem_printf("%s（%s）", ja, facts ? facts : rest)
-			     : mem_strdup(ja);
+
+	if (!facts && has_facts && !only_japanese)
+		facts = without_sentence(code, rest);
+	char *text = facts ? mem_printf("%s（%s）", ja, facts) : mem_strdup(ja);
 
 	free(facts);
 	if (!has_step)

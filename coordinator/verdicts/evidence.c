@@ -12,7 +12,7 @@
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
-#include "proto/base/member.h"
+#include "proto/base/text.h"
 #include "quorate/duration.h"
 #include "quorate/sentence.h"
 

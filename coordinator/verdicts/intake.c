@@ -116,6 +116,8 @@ static void record_newest_result(
 						   : FAMILY_IPV4;
 	newest->previous_response_us = newest->compact ? newest->measured.response_us : UNSET;
 	newest->measured = measured_from_result(&wd->entry->m, r);
+	wd->v->counts.turning_votes +=
+		newest->has_failed != (r->verdict == VERDICT_DOWN) || r->round > 0;
 	failed_response_keep(wd, newest, r);
 	compact_result_set(&newest->compact, &wd->id, text);
 }

@@ -126,21 +126,30 @@ bool region_results_may_fail(const struct verdicts *v, const struct id *monitor)
 	return false;
 }
 
+/* The regions notice an outage one after the other, so older successes prove nothing. */
+bool region_results_may_fail_everywhere(const struct region_results *all)
+{
+	int64_t failed_at_ms = INT64_MIN, worked_at_ms = INT64_MIN;
+
+	for (const struct region_result *r = all->item; r < all->item + all->n; r++) {
+		int64_t *at_ms = r->verdict == VERDICT_DOWN ? &failed_at_ms : &worked_at_ms;
+
+		*at_ms = max_i64(*at_ms, r->at_ms);
+	}
+	return failed_at_ms != INT64_MIN && worked_at_ms <= failed_at_ms;
+}
+
 const char *region_results_sole_failure(const struct region_results *all)
 {
-	const struct region_result *failing = NULL;
-	int64_t worked_at_ms = INT64_MIN;
+	const char *failing = NULL;
 
 	for (const struct region_result *r = all->item; r < all->item + all->n; r++) {
 		if (r->verdict == VERDICT_DOWN && failing)
 			return NULL;
 		if (r->verdict == VERDICT_DOWN)
-			failing = r;
-		else
-			worked_at_ms = max_i64(worked_at_ms, r->at_ms);
+			failing = r->region;
 	}
-	/* The regions notice an outage one after the other, so older successes prove nothing. */
-	return failing && worked_at_ms > failing->at_ms ? failing->region : NULL;
+	return region_results_may_fail_everywhere(all) ? NULL : failing;
 }
 
 json_t *region_result_json(const struct region_result *r)

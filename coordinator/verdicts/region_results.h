@@ -28,6 +28,8 @@ void region_results_read(
 	const struct verdicts *v, const struct id *monitor, struct region_results *out);
 /* False if no region of MONITOR fails. This is much faster than region_results_read(). */
 bool region_results_may_fail(const struct verdicts *v, const struct id *monitor);
+/* Whether some region fails, and no other one has worked since. */
+bool region_results_may_fail_everywhere(const struct region_results *all);
 /* The only region that fails, if another one has worked since its failure began; or NULL. */
 const char *region_results_sole_failure(const struct region_results *all);
 /* {"region", "verdict", "counts", "response_us"}, as a new reference. */

@@ -164,6 +164,8 @@ int64_t verdicts_last_progress_at_ms(const struct verdicts *v);
 struct verdict_counts {
 	int64_t by_state[STATE_MAINTENANCE + 1];
 	int64_t votes, bursts, bursts_denied, transitions;
+	/* Results that begin or end the failures of a voter, or that belong to a confirmation. */
+	int64_t turning_votes;
 	int64_t opinions, overruling_opinions; /* second opinions that were requested; successes */
 	/* The number of monitors whose quorum cannot be reached now (blind), or could not if one
 	 * more seat, two more, or even more seats fell silent. Counted once a second, without

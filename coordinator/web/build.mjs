@@ -46,7 +46,7 @@ for (const [path, { inputs }] of Object.entries(metafile.outputs))
       if (key in later) throw new Error(`${source} is part of the first page, which does not load the text ${key}`);
 
 /** @type {{ name: string, data: Uint8Array, packed: boolean }[]} */
-const files = [{ name: 'icon.svg', data: readFileSync('src/icon.svg'), packed: false }];
+const files = ['icon.svg', 'outage.svg'].map((name) => ({ name, data: readFileSync(`src/${name}`), packed: false }));
 let page = readFileSync('src/index.html', 'utf8');
 const sizes = { js: 0, css: 0, words: 0 };
 for (const { path, contents } of outputFiles) {

@@ -145,6 +145,16 @@ def test_dashboard_bulk(lab: Lab) -> None:
     confirm(browser, "Label", "2 of 2")
     equal(having("labels", {"team": "ops", "zone": "east", "tier": "gold"}), ["a", "b"], "what has the kept, the picked and the new label")
 
+    select(browser, "a", "b")
+    press(browser, "Service", ".bulk")
+    browser.type(".bulk [role=combobox]", "checkout" + ENTER)
+    look(browser, "list-service")
+    confirm(browser, "Service", "2 of 2")
+    equal(having("service", "checkout"), ["a", "b"], "what has the new service")
+    select(browser, "b")
+    act(browser, "Service", {}, "1 of 1")
+    equal(having("service", "checkout"), ["a"], "what keeps the service")
+
     select(browser, "a", "domain", "filed")
     act(browser, "Interval", {"Interval": "5m"}, "1 of 3 done. 2 failed")
     equal(having("interval", "5m"), ["a"], "what has the new interval")

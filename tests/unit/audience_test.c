@@ -202,6 +202,22 @@ static void assert_keeps_facts(const char *code, const char *ja)
 	json_decref(reason);
 }
 
+static void test_japanese_does_not_repeat_the_english_sentence(void **state UNUSED)
+{
+	static const char *const table[][3] = {
+		{"http.timeout", "the response timed out (1000 ms)", "文（1000 ms）"},
+		{"tls.timeout", "the TLS handshake timed out (5000 ms)", "文（5000 ms）"},
+		{"http.timeout", "the response timed out: 0 bytes (of 9)", "文（0 bytes (of 9)）"},
+		{"http.timeout", "hop 2 (1000 ms)", "文（hop 2 (1000 ms)）"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		char *text = audience_reason_in_japanese(table[i][0], "文", table[i][1]);
+		assert_string_equal(text, table[i][2]);
+		free(text);
+	}
+}
+
 static void test_japanese_keeps_the_facts_of_every_reason(void **state UNUSED)
 {
 	static const char *const others[] = {"quorum.undetermined", "quorum.failures",
@@ -317,6 +333,7 @@ int main(void)
 		cmocka_unit_test(test_explanation),
 		cmocka_unit_test(test_what_holds_is_told),
 		cmocka_unit_test(test_japanese),
+		cmocka_unit_test(test_japanese_does_not_repeat_the_english_sentence),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -266,6 +266,7 @@ OBJECT(overview_monitor) = {
 	{"state", "monitor_state", NULL}, {"label", "monitor_label", "Its condition in one word: the state, refined by its cause."},
 	{"since", "time|null", NULL}, {"service?", "text", NULL}, {"labels?", "{text}", NULL},
 	{"failing_regions?", "[text]", "The regions whose newest results fail, if it has several regions."},
+	{"confirming?", "boolean", "It is not down, but a region fails, and no other one has worked since."},
 	{"fails_only_in?", "text", "The only failing region, if another one has worked since its failure began."},
 	{"silent?", "boolean", "It is not up, and a silent route keeps its alerts from the caller's people and channels."}, END};
 OBJECT(overview_cause) = {

@@ -57,7 +57,9 @@ OBJECT(region_status) = {
 	END};
 OBJECT(latest_checks) = {
 	{"id", "id", "Of the monitor."},
-	{"checks", "text", "A letter for each of the last 24 intervals that has results, oldest first: d all checks failed, g some failed or warned, u all succeeded."},
+	{"checks", "text", "A letter for each of the last 24 intervals that has results, oldest first: d all checks failed, or some in a confirmed outage; g some failed or warned; u all succeeded."},
+	{"starts", "[time]", "When the interval of each letter began."},
+	{"step_s", "integer", "The length of an interval."},
 	END};
 
 const struct object openapi_objects_regions[] = {

@@ -3,10 +3,11 @@
  * GET /api/v1/overview/checks: the latest checks of some monitors, one letter for each interval. A
  * list shows them for a new monitor, whose last 24 hours are mostly empty.
  */
-#include "coordinator/api/handlers.h"
+#include "coordinator/api/ledger.h"
 
 #include "coordinator/explain/json.h"
 #include "coordinator/store/history.h"
+#include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -19,6 +20,7 @@ struct latest {
 	struct id ids[QUERY_IDS_MAX];
 	size_t n_ids, next_id;
 	struct history_filter filter;
+	struct ledger_reading ledger; /* of the same monitor and period */
 };
 
 struct round {
@@ -39,16 +41,34 @@ static bool is_followed_by(const json_t *step, const json_t *next, int64_t step_
 	       member_int(next, "from") == member_int(step, "from") + step_s;
 }
 
-static char letter_of(const struct round *round)
+/* The ledger may not have an outage yet that has just been confirmed. */
+static bool was_down(const struct latest *l, int64_t from_s, int64_t to_s)
 {
-	if (round->succeeded == 0)
+	int64_t since_wall_ms;
+
+	for (size_t i = 0; i < l->ledger.n; i++) {
+		const struct span *s = &l->ledger.span[i];
+		if (s->state == LEDGER_DOWN && s->from_s < to_s && s->to_s > from_s)
+			return true;
+	}
+	return verdicts_state(l->listing.r->coordinator->verdicts, &l->filter.monitor,
+		       &since_wall_ms) == STATE_DOWN &&
+	       since_wall_ms != UNSET && since_wall_ms < to_s * 1000;
+}
+
+/* A long interval has successes from before or after its outage, too. */
+static char letter_of(const struct round *round, bool has_outage)
+{
+	if (round->succeeded == 0 || (has_outage && round->failed > 0))
 		return 'd';
 	return round->failed > 0 || round->warned ? 'g' : 'u';
 }
 
 /* An interval without a result gets no letter: jitter leaves such gaps, too. */
-static json_t *letters_json(const struct history_filter *f, const json_t *steps)
+static json_t *checks_json(const struct latest *l, const json_t *steps)
 {
+	const struct history_filter *f = &l->filter;
+	json_t *starts = json_array();
 	struct round rounds[CHECKS] = {0};
 	char letters[CHECKS];
 	size_t n = 0;
@@ -66,10 +86,16 @@ static json_t *letters_json(const struct history_filter *f, const json_t *steps)
 			!is_followed_by(step, json_array_get(steps, i + 1), f->step_s))
 			count_step(&rounds[number + 1], step);
 	}
-	for (const struct round *round = rounds; round < rounds + CHECKS; round++)
-		if (round->has_results && round->succeeded + round->failed > 0)
-			letters[n++] = letter_of(round);
-	return json_stringn(letters, n);
+	for (int i = 0; i < CHECKS; i++) {
+		int64_t from_s = f->from_wall_s + i * f->step_s;
+
+		if (!rounds[i].has_results || rounds[i].succeeded + rounds[i].failed == 0)
+			continue;
+		letters[n++] = letter_of(&rounds[i], was_down(l, from_s, from_s + f->step_s));
+		json_array_append_new(starts, json_time(from_s * 1000));
+	}
+	return json_pack("{s:o, s:s%, s:o, s:I}", "id", json_id(&f->monitor), "checks", letters, n,
+		"starts", starts, "step_s", (json_int_t)f->step_s);
 }
 
 static void steps_cb(void *arg, enum store_error error UNUSED, const json_t *list)
@@ -78,10 +104,15 @@ static void steps_cb(void *arg, enum store_error error UNUSED, const json_t *lis
 
 	if (!require_rows(l->listing.r, list))
 		return;
-	json_array_append_new(
-		l->listing.items, json_pack("{s:o, s:o}", "id", json_id(&l->filter.monitor),
-					  "checks", letters_json(&l->filter, list)));
+	json_array_append_new(l->listing.items, checks_json(l, list));
 	listing_resume(&l->listing);
+}
+
+static void read_steps(void *arg)
+{
+	struct latest *l = arg;
+
+	store_query_history(l->ledger.store, &l->filter, steps_cb, l);
 }
 
 static bool read_next_monitor(struct listing *base)
@@ -105,15 +136,22 @@ static bool read_next_monitor(struct listing *base)
 		.step_s = step_s,
 		.times_only = true};
 	base->suspended = true;
-	store_query_history(c->store, &l->filter, steps_cb, l);
+	l->ledger.now_s = to_s;
+	ledger_read(&l->ledger, &entry->m.id, l->filter.from_wall_s, to_s);
 	return true;
+}
+
+static void clear(struct listing *base)
+{
+	ledger_clear(&((struct latest *)base)->ledger);
 }
 
 static void handle_latest_checks(struct api_request *r)
 {
 	struct latest *l = mem_alloc(sizeof(*l));
 
-	listing_keep(&l->listing, r);
+	l->listing.clear = clear;
+	l->ledger = ledger_reading_for(&l->listing, r, 0, read_steps);
 	if (query_ids(r, l->ids, &l->n_ids))
 		listing_start(&l->listing, r, read_next_monitor);
 }

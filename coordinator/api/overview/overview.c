@@ -73,6 +73,9 @@ static void add_monitor(struct overview *o, const struct monitor *m)
 	row.regions.n = 0;
 	if (region_results_may_fail(verdicts, &m->id))
 		region_results_read(verdicts, &m->id, &row.regions);
+	row.is_confirming = (row.state == STATE_UP || row.state == STATE_DEGRADED ||
+				    row.state == STATE_PENDING) &&
+			    region_results_may_fail_everywhere(&row.regions);
 	if (row.regions.n == 1)
 		row.regions.n = 0;
 	row.is_silent =

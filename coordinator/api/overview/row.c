@@ -22,6 +22,7 @@ uint64_t overview_row_hash(const struct overview_row *row)
 
 	hash = mix(hash, (uint64_t)row->label);
 	hash = mix(hash, row->is_silent);
+	hash = mix(hash, row->is_confirming);
 	hash = mix(hash, hash_text(m->name));
 	hash = mix(hash, hash_text(m->organization));
 	hash = mix(hash, hash_text(m->target));
@@ -116,6 +117,8 @@ void overview_row_write(const struct overview_row *row, struct buf *out)
 		put_string(out, ",\"service\":", m->service);
 	put_labels(out, m);
 	put_regions(out, &row->regions);
+	if (row->is_confirming)
+		put(out, ",\"confirming\":true");
 	if (row->is_silent)
 		put(out, ",\"silent\":true");
 	put(out, "}");

@@ -14,6 +14,7 @@ struct overview_row {
 	int64_t since_wall_ms; /* UNSET: it is not known */
 	enum monitor_label label;
 	struct region_results regions; /* none unless it has several, and one may fail */
+	bool is_confirming;
 	bool is_silent;
 };
 

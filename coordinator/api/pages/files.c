@@ -74,15 +74,14 @@ static void handle_page(struct api_request *r)
 			"this coordinator was built without the dashboard (make WEB=0)");
 }
 
-/* The names of all files but the icon change with their content. */
+/* The names of all files but the icons change with their content. */
 static void handle_web_file(struct api_request *r)
 {
 	const struct web_file *f = find(r->params[0]);
 
 	if (f && strcmp(f->name, "index.html") != 0)
 		reply_file(r, 200, f,
-			strcmp(f->name, "icon.svg") == 0 ? "max-age=86400"
-							 : "max-age=31536000, immutable");
+			strstr(f->name, ".svg") ? "max-age=86400" : "max-age=31536000, immutable");
 	else
 		api_refuse(r, 404, "not-found", "the dashboard has no file of this name");
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The frame around all pages: navigation, search, the bar that says when something is wrong with the view itself, and keys.
-import { effect, signal } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 import { render } from 'preact';
 import { useEffect, useErrorBoundary } from 'preact/hooks';
 import { session } from './api.js';
@@ -33,6 +33,10 @@ effect(() => {
   root.classList.toggle('wall', place.value.searchParams.has('wall'));
   document.title = `${isOld() ? '? ' : ''}${ready.value ? `${headline(monitors.value)} – ` : ''}quorate`;
 });
+
+// A pinned tab has no title, so its icon shows an outage.
+const icon = computed(() => `/assets/${monitors.value.some((m) => m.state === 'down') ? 'outage' : 'icon'}.svg`);
+effect(() => document.querySelector('link[rel=icon]')?.setAttribute('href', icon.value));
 
 function Page() {
   const path = place.value.pathname;

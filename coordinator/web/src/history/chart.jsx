@@ -59,11 +59,11 @@ export const Segments = ({ label, options, value, choose }) => (
   </fieldset>
 );
 
-/** The content is made when it is first shown. @param {{ title: string, children: ComponentChildren }} props */
-export function Fold({ title, children }) {
-  const [open, show] = useState(false);
+/** The content is made when it is first shown. OPENED: it begins open. @param {{ title: string, opened?: boolean, children: ComponentChildren }} props */
+export function Fold({ title, opened = false, children }) {
+  const [open, show] = useState(opened);
   return (
-    <details class="chart-fold" onToggle={(event) => show(event.currentTarget.open)}>
+    <details class="chart-fold" open={open} onToggle={(event) => show(event.currentTarget.open)}>
       <summary>{title}</summary>
       {open && children}
     </details>
@@ -135,7 +135,11 @@ function Legend({ graph, lines, pointed }) {
             {t(state)}
           </li>
         ))}
-        {lines.some((line) => line.failed) && <li>× {t('chart_failures')}</li>}
+        {lines.some((line) => line.failed) && (
+          <li>
+            <b class="t-down">×</b> {t('chart_failures')}
+          </li>
+        )}
         {graph.warning_us && (
           <li>
             <i class="limit t-degraded" />

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The past of a monitor: its availability, and one period in detail. The URL has the period and the view.
+import { useEffect } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may, present } from '../api.js';
 import { Problem } from '../forms/form.jsx';
@@ -97,6 +98,9 @@ function Reasons({ id, from, to }) {
   );
 }
 
+/** Whether a bar of the overview has led here, to the results of its period. */
+const wantsResults = () => place.value.hash === '#results';
+
 /** @param {{ m: Monitor }} props */
 function Past({ m }) {
   const view = viewOfUrl(),
@@ -108,6 +112,9 @@ function Past({ m }) {
     [range],
     m.type !== 'heartbeat' && !place.value.searchParams.has('range'),
   );
+  useEffect(() => {
+    if (graph && wantsResults()) document.querySelector('.history')?.scrollIntoView();
+  }, [Boolean(graph)]);
   if (!graph)
     return error ? (
       <Problem error={error} />
@@ -122,7 +129,7 @@ function Past({ m }) {
     <>
       <Problem error={error} />
       <Chart graph={graph} view={view} change={changeUrl} />
-      <Fold title={t('period_details')}>
+      <Fold title={t('period_details')} opened={wantsResults()}>
         <States id={m.id} from={from} to={to} />
         <Reasons id={m.id} from={from} to={to} />
       </Fold>

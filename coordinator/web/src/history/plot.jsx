@@ -59,15 +59,17 @@ function drawThresholds(u, graph) {
   ctx.restore();
 }
 
-/** Each region with failed checks has a lane of crosses above the plot. @param {uPlot} u @param {Line[]} failing @param {number} lane in px */
+/** Each region with failed checks has a lane of red crosses above the plot, which begins with its colour. @param {uPlot} u @param {Line[]} failing @param {number} lane in px */
 function drawFailures(u, failing, lane) {
   const { ctx, bbox } = u,
     arm = (lane / 2 - 1) * devicePixelRatio;
   ctx.save();
   ctx.lineWidth = 1.5 * devicePixelRatio;
+  ctx.strokeStyle = token('down')();
   for (const [row, line] of failing.entries()) {
     const y = bbox.top - (STATES_PX + (failing.length - row - 0.5) * lane) * devicePixelRatio;
-    ctx.strokeStyle = token(`series-${line.colour}`)();
+    ctx.fillStyle = token(`series-${line.colour}`)();
+    ctx.fillRect(bbox.left - 22 * devicePixelRatio, y - 1.5 * devicePixelRatio, 12 * devicePixelRatio, 3 * devicePixelRatio);
     ctx.beginPath();
     for (const [step, n] of line.failed?.entries() ?? []) {
       const x = u.valToPos(u.data[0][step], 'x', true);

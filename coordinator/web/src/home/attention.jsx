@@ -61,7 +61,7 @@ function ofMonitor(m) {
       (a, b) => Number(b.kind === 'down') - Number(a.kind === 'down') || severityRank(a) - severityRank(b),
     ),
     state = labelState(m.label),
-    since = (m.state === 'up' ? open[0]?.opened_at : m.since) ?? '';
+    since = open[0]?.started_at ?? open[0]?.opened_at ?? m.since ?? ''; // as on the alert's page
   /** @returns {Cells} */
   const cells = () => {
     const { reason, ...evidence } = evidenceOf(m);
@@ -87,7 +87,7 @@ const ofObjective = (a) => ({
   organization: a.organization,
   tier: a.severity === 'critical' ? TIERS.critical : TIERS.other,
   rank: labelRank('degraded'),
-  since: a.opened_at,
+  since: a.started_at ?? a.opened_at,
   cells: () => ({
     state: severityState(a),
     label: t('k_objective'),
@@ -95,7 +95,7 @@ const ofObjective = (a) => ({
     href: `/alerts/${a.case}`,
     note: noteOf(a.organization, 'SLO'),
     reason: reasonText(a),
-    since: a.opened_at,
+    since: a.started_at ?? a.opened_at,
     class: 'slo',
   }),
 });

@@ -25,6 +25,21 @@ function downWords(down) {
   return down.length === 2 ? t('two_down', { a, b }) : t('many_down', { a, b, n: number(down.length - 2) });
 }
 
+/** Counts the monitors that fail without being down, whose state may still be up; empty: there are none. @param {Monitor[]} list */
+function failingWords(list) {
+  const n = { count_confirming: 0, count_partly_down: 0, count_degraded: 0 };
+  for (const m of list) {
+    if (m.confirming) n.count_confirming++;
+    else if (m.label === 'partly_down' || (m.failing_regions && m.state !== 'maintenance')) n.count_partly_down++;
+    else if (m.state === 'degraded') n.count_degraded++;
+  }
+  if (!n.count_confirming && !n.count_partly_down) return '';
+  return Object.entries(n)
+    .filter(([, count]) => count)
+    .map(([key, count]) => t(key, { n: count }))
+    .join(t('count_separator'));
+}
+
 /** A sentence about the monitors of LIST. @param {Monitor[]} list */
 export function headline(list) {
   if (!ready.value) return t('loading');
@@ -39,9 +54,10 @@ export function headline(list) {
     const [m] = inState('undetermined');
     return t('nobody_knows', { a: short(m) + (n.undetermined > 1 ? ` +${n.undetermined - 1}` : ''), seats: seatsOf(m.id) });
   }
+  const failing = failingWords(list);
+  if (failing) return failing;
   if (n.degraded) return t('is_degraded', { n: n.degraded });
-  if (n.up !== list.length || list.some((m) => m.failing_regions) || (alerted.value.size > 0 && list.some((m) => alerted.value.has(m.id))))
-    return t('no_down');
+  if (n.up !== list.length || (alerted.value.size > 0 && list.some((m) => alerted.value.has(m.id)))) return t('no_down');
   return list.length < monitors.value.length ? t('shown_up', { n: list.length }) : t('all_up');
 }
 

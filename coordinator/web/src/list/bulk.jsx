@@ -51,6 +51,14 @@ function Confirm({ operation: { title, lasts, hint, edits }, chosen, run }) {
       {hint && <p class="l-hint">{t(hint)}</p>}
       {lasts && <PeriodFields value={values.period} write={(period) => write({ ...values, period })} openEnded={title === 'pause'} />}
       {title === 'bulk_label' && <Labels {...{ chosen, values, write }} />}
+      {title === 'list_service' && (
+        <Control
+          schema={{ type: 'string', 'x-refers-to': 'service' }}
+          label={t('list_service')}
+          value={values.service}
+          write={(service) => write({ ...values, service })}
+        />
+      )}
       {title === 'interval' && (
         <Field
           label={t('interval')}
@@ -133,7 +141,10 @@ export function Bulk({ chosen, deselect }) {
         <ul class="plain">
           {progress.notes.slice(0, FAILURES_SHOWN).map(({ m, why }) => (
             <li key={m.id + why}>
-              <bdi>{m.name}</bdi>: <bdi>{why}</bdi>
+              <a href={`/monitors/${m.id}`}>
+                <bdi>{m.name}</bdi>
+              </a>
+              : <bdi>{why}</bdi>
             </li>
           ))}
           {progress.notes.length > FAILURES_SHOWN && <li>…</li>}

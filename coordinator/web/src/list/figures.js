@@ -31,7 +31,7 @@ const idsOf = (list) => list.map((x) => x.id).join();
 async function withChecks(figures) {
   const young = figures.filter((f) => (f.hours ?? '').replaceAll('-', '').length < HOURS_MIN),
     found = young.length ? await get(`/overview/checks?ids=${idsOf(young)}`).catch(() => null) : null;
-  return figures.map((f) => ({ ...f, checks: found?.items.find((x) => x.id === f.id)?.checks }));
+  return figures.map((f) => ({ ...f, ...found?.items.find((x) => x.id === f.id) }));
 }
 
 /** The figures of ROWS. No request is made while the user scrolls or types. @param {Monitor[]} rows */

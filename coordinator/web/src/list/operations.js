@@ -10,7 +10,7 @@ import { chunks } from './figures.js';
 const AT_ONCE = 3; // a browser has six connections, and the page needs some
 const COVERED_MAX = 1000; // monitors of one mute or maintenance
 
-/** @typedef {{ period: Period, labels?: Record<string, string>, unlabel?: string[], interval: string, withFiles: boolean }} Values of the form */
+/** @typedef {{ period: Period, labels?: Record<string, string>, unlabel?: string[], service?: string, interval: string, withFiles: boolean }} Values of the form */
 /**
  * @typedef {object} Operation
  * @property {string} title
@@ -88,6 +88,7 @@ export const OPERATIONS = [
     run: (batch, values) => send('POST', '/maintenances', covering(batch, values)),
   },
   { title: 'bulk_label', role: 'editor', hint: 'bulk_label_hint', edits: true, run: edit(labelled) },
+  { title: 'list_service', role: 'editor', hint: 'bulk_service_hint', edits: true, run: edit((_, { service }) => ({ service })) },
   { title: 'interval', role: 'editor', edits: true, run: edit((_, { interval }) => ({ interval })) },
   {
     title: 'remove',

@@ -43,6 +43,7 @@ export default {
   bulk_labels_set: 'Set labels',
   bulk_labels_remove: 'Remove labels',
   bulk_label_hint: 'A label that is set replaces one with the same name. Other labels stay.',
+  bulk_service_hint: 'An empty field removes the service. Routes, SLOs and status pages that select by service follow the change.',
   bulk_stays_paused: 'Stays paused, because discovery no longer finds its target.',
   bulk_pause_hint: 'Checks stop, and open alerts are closed. Existing pauses are not shortened.',
   bulk_mute_hint: 'Nobody is notified. Checks continue, and outages still count.',

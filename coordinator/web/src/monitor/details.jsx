@@ -30,13 +30,16 @@ const withTimes = (words) => words.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (at) => 
 
 /** @param {{ e: Explanation }} props */
 function Outlook({ e }) {
-  const isVote = !hasOneSeat.value;
+  const isVote = !hasOneSeat.value,
+    // The next results of a healthy monitor always come before that time, so a countdown would only alarm.
+    isHealthy = e.state === 'up' && e.tally?.absent === 0,
+    silence = isVote && !isHealthy && e.without_news;
   const lines = [
     ...((isVote && e.outlook) || []).map((o) => [
       o.to,
       has(`turn_${o.to}`) ? t(`turn_${o.to}`, { n: o.seats, unit: unitOf(e.votes) }) : withUnit(o.words, e.votes),
     ]),
-    ...(isVote && e.without_news ? [['undetermined', t('news', { time: duration(Date.parse(e.without_news.at) - now.value) })]] : []),
+    ...(silence ? [['undetermined', t('news', { time: duration(Date.parse(silence.at) - now.value) })]] : []),
     ...(e.unusual ?? []).map((u) => ['degraded', u.words]),
     ...(e.holding ?? []).flatMap((h) =>
       isVote || !VOTE_HOLDS.includes(h.why) ? [['pending', withTimes(withUnit(h.words, e.votes))]] : [],
