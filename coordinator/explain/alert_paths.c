@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Results have the router only in their detail: "…: the host is unreachable, reported by ADDRESS". */
+/* Results name the router only in their detail, which ends with "reported by ADDRESS". */
 static json_t *report_in(const char *code, const char *detail)
 {
 	static const char marker[] = ", reported by ";

@@ -33,7 +33,7 @@ enum change_kind {
 };
 extern const char *const change_kind_names[], *const change_phase_names[]; /* NULL-terminated */
 
-/* All is borrowed. Both results are of one voter, and no edit between them has changed the target. */
+/* All is borrowed. Both results are of one voter, and of the same target. */
 struct result_comparison {
 	const struct monitor *monitor;
 	const struct result *working, *failing;

@@ -335,7 +335,7 @@ static bool has_region(const json_t *change, const char *region)
 
 /*
  * The changes that the newest result of ONE still shows, as a new reference. A voter that has not
- * worked since a restart has no finding, and takes those of its region from the alert's STORED ones.
+ * worked since a restart has no finding, and takes its region's from the alert's STORED ones.
  */
 static json_t *present_changes(
 	const struct watched_monitor *wd, const struct witness *one, const json_t *stored)

@@ -137,7 +137,7 @@ function Legend({ graph, lines, pointed }) {
         ))}
         {lines.some((line) => line.failed) && (
           <li>
-            <b class="t-down">×</b> {t('chart_failures')}
+            <span class="t-down">×</span> {t('chart_failures')}
           </li>
         )}
         {graph.warning_us && (

@@ -43,7 +43,7 @@ export default {
   chart_label: 'Response times from {from} to {to}, with {n} {n|outage|outages}. The table below has the values.',
   chart_empty: 'No check succeeded in this period.',
   chart_failed: '{n} failed',
-  chart_failures: 'Failed checks, in the colour of their region',
+  chart_failures: 'Failed checks, one row for each region',
   chart_warning: 'Warning from {n} ms',
   chart_critical: 'Critical from {n} ms',
   chart_steps: 'Steps of {step} · {zone} · Drag to zoom',

@@ -43,7 +43,7 @@ export default {
   chart_label: '{from} から {to} までの応答時間。障害は {n} 件。値は下の表にあります。',
   chart_empty: 'この期間に成功したチェックはありません。',
   chart_failed: '{n} 回失敗',
-  chart_failures: '失敗したチェック（リージョンの色）',
+  chart_failures: '失敗したチェック（リージョンごとに 1 行）',
   chart_warning: '警告のしきい値 {n} ms',
   chart_critical: '重大のしきい値 {n} ms',
   chart_steps: '{step}ごと · {zone} · ドラッグで拡大',
