@@ -299,4 +299,9 @@ export default {
   'l_save.header': 'Header',
   'l_save.cookie': 'Cookie',
   'l_monitor.quorum': 'Quorum',
+  rows_wrong: 'Nothing was saved: some rows are invalid.',
+  f_addresses_hint: 'This name has {n} addresses. Check all of them to get an alert when one server fails.',
+  down_now: '{n} of {of} regions report down now. If that continues, an alert opens soon after you save.',
+  p_other_target: 'skipped: the name exists with another target',
+  rehearsed: 'Since {from}, these settings would have raised {n} {n|alert|alerts}; the saved settings, {is}.',
 };

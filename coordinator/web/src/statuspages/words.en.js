@@ -74,4 +74,5 @@ export default {
   'h_status_page.private': 'The URL cannot be guessed. Subscribers of the public page get no email while it is private.',
   'l_status_page.host': 'Host name',
   'h_status_page.host': 'Such as status.example.com. Only an operator can set it.',
+  no_pages: 'None. A status page shows customers the state of their services, without a login.',
 };

@@ -74,4 +74,5 @@ export default {
   'h_status_page.private': '推測できない URL になります。非公開の間、公開ページの購読者にはメールが届きません。',
   'l_status_page.host': 'ホスト名',
   'h_status_page.host': '例：status.example.com。運用者だけが設定できます。',
+  no_pages: 'ありません。ステータスページは、サービスの状況をログインなしで顧客に見せるページです。',
 };
