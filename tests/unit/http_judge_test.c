@@ -89,6 +89,7 @@ static void write_servers(char *out, size_t room)
 		" location /away { return 302 http://other.test:%d/seen; }\n"
 		" location /near { return 302 /text; } location /far { return 302 "
 		"http://gone.test/; }\n"
+		" location /signed { return 302 /text?token=s3cret; }\n"
 		" location /six { return 302 http://[::1]/; }\n"
 		" location /aws { add_header x-amzn-waf-action challenge always; return 202; }\n"
 		" location /cloudflare { add_header cf-mitigated challenge always; return 403; }\n"
@@ -246,6 +247,15 @@ static void bodies_are_judged(void **state UNUSED)
 			"lacks \"absent\"; after a redirect to http://"},
 	};
 	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
+}
+
+static void the_query_of_a_redirect_is_not_quoted(void **state UNUSED)
+{
+	struct result *r = kit_run(&kit, http_with("http", plain_port, "/signed",
+						 "expect: {follow: true, body_contains: absent}"));
+
+	assert_non_null(strstr(r->detail, "; after a redirect to http://"));
+	assert_string_equal(strrchr(r->detail, '/'), "/text");
 }
 
 /* Of a body that is read in part, only what was not read is unknown. */
@@ -949,6 +959,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(bodies_are_judged),
+		TEST(the_query_of_a_redirect_is_not_quoted),
 		TEST(large_bodies_are_judged_by_what_was_read),
 		TEST(text_is_compared_as_text),
 		TEST(json_values_are_judged),

@@ -144,7 +144,7 @@ static void reasons_page(struct buf *page)
 		[REASON_CLASS_WARNING] = "A threshold is crossed",
 		[REASON_CLASS_INTERNAL] = "The probe cannot check"};
 
-	for (size_t class = REASON_CLASS_DOWN; class < ARRAY_LEN(titles); class++) {
+	for (size_t class = REASON_CLASS_DOWN; class < ARRAY_LEN(titles); class ++) {
 		say(page, "## %s\n\n", titles[class]);
 		for (enum reason r = 0; r < REASON_COUNT; r++) {
 			if (reason_class(r) != class)

@@ -176,6 +176,25 @@ static void a_region_is_blamed_only_after_a_success_elsewhere(void **state UNUSE
 	assert_string_equal(blamed_region(), probe_of(0)->region);
 }
 
+static size_t count_working_regions(void)
+{
+	json_t *regions = diagnosis_regions(wd, ALERT_DOWN);
+	size_t n = json_array_size(json_object_get(regions, "working"));
+
+	assert_int_equal(json_array_size(json_object_get(regions, "failing")), 1);
+	json_decref(regions);
+	return n;
+}
+
+static void a_region_works_only_by_a_success_during_the_outage(void **state UNUSED)
+{
+	report(0, REFUSED("192.0.2.1"));
+	pass_seconds(1);
+	assert_int_equal(count_working_regions(), 0);
+	report(1, WORKS);
+	assert_int_equal(count_working_regions(), 1);
+}
+
 /* ---- changes */
 
 static void a_change_ends_although_the_error_stays(void **state UNUSED)
@@ -252,6 +271,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(a_region_is_blamed_only_after_a_success_elsewhere),
+		TEST(a_region_works_only_by_a_success_during_the_outage),
 		TEST(a_change_ends_although_the_error_stays),
 		TEST(a_relapse_does_not_inherit_the_change),
 		TEST(an_edit_hides_no_change),

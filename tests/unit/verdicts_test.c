@@ -268,6 +268,33 @@ static void test_a_forecast_closes_when_its_threshold_alerts(void **state)
 	}
 }
 
+/* One seat may see the certificate of a proxy that intercepts it, and not that of the target. */
+static void test_a_forecast_outlasts_an_unconfirmed_certificate(void **state)
+{
+	struct coordinator *c = &((struct world *)*state)->k.c;
+	const struct registered *entry = NULL;
+
+	for (int seats = 1; seats <= 2; seats++) {
+		entry = registry_next_monitor(c->registry, entry ? &entry->m.id : NULL);
+		struct alert_facts facts = {.kind = ALERT_FORECAST,
+			.severity = SEVERITY_WARNING,
+			.subject = entry->m.id,
+			.monitor = carry_out_monitor_json(&entry->m),
+			.reason_code = "forecast.certificate",
+			.reason_text = "soon"};
+
+		(void)alerts_raise(c->alerts, &facts);
+		facts.kind = ALERT_CERTIFICATE;
+		facts.reason_code = reason_code(REASON_TLS_EXPIRES_SOON);
+		facts.unconfirmed = seats == 1;
+		(void)alerts_raise(c->alerts, &facts);
+		forecasts_close_if_reached(c->alerts, &facts.subject);
+		assert_int_equal(
+			!alerts_case(c->alerts, ALERT_FORECAST, &facts.subject), seats == 2);
+		json_decref(facts.monitor);
+	}
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -278,6 +305,7 @@ int main(void)
 		TEST(test_monitors_go_while_they_wait_for_their_turn),
 		TEST(test_a_paused_monitor_is_not_watched),
 		TEST(test_a_forecast_closes_when_its_threshold_alerts),
+		TEST(test_a_forecast_outlasts_an_unconfirmed_certificate),
 		TEST(test_rounds_are_numbered_by_the_clock),
 	};
 
