@@ -2,7 +2,7 @@
 """usage: links.py [FOLDER]
 
 Checks that each relative link of each Markdown page leads to a file, and to a heading of it if the link names one; and that each page
-whose path stands in a comment, a script or a man page exists. Prints the dead ones, and exits 1 if there are any."""
+whose path stands in a comment, a script or a man page exists, as does each `function()` and `table[]` of CONTRIBUTING.md. Prints the dead ones, and exits 1 if there are any."""
 import os
 import re
 import sys
@@ -55,13 +55,27 @@ def dead_names(path: str) -> Iterator[tuple[int, str]]:
                     yield number, name
 
 
+def dead_identifiers(files: list[str]) -> Iterator[tuple[str, int, str]]:
+    """(page, line, name) of the functions and tables that the recipes name, and that no source has."""
+    if "CONTRIBUTING.md" not in files:
+        return
+    known: set[str] = set()
+    for path in files:
+        if not path.endswith(".md"):
+            with open(path, encoding="utf-8", errors="replace") as file:
+                known.update(re.findall(r"(\w+)[(\[]", file.read()))
+    with open("CONTRIBUTING.md", encoding="utf-8") as file:
+        for number, line in enumerate(file, 1):
+            yield from (("CONTRIBUTING.md", number, name) for name in re.findall(r"`(\w+)(?:\(\)|\[\])`", line) if name not in known)
+
+
 def found_files() -> Iterator[str]:
     """What may name a page: our texts, but not what was built, nor the test of this script."""
     for folder, folders, names in os.walk("."):
         folders[:] = [f for f in folders if f not in (".git", "build", "corpus")]
         for name in names:
             path = os.path.normpath(os.path.join(folder, name))
-            if name.endswith((".md", ".c", ".h", ".py", ".sh", ".awk", ".1", ".5", ".8", "Makefile")) and path != "tests/lint/links_test.sh":
+            if name.endswith((".md", ".c", ".h", ".py", ".js", ".jsx", ".sh", ".awk", ".1", ".5", ".8", "Makefile")) and path != "tests/lint/links_test.sh":
                 yield path
 
 
@@ -70,6 +84,7 @@ def main() -> int:
     files = sorted(found_files())
     dead = [(page, *found) for page in files if page.endswith(".md") for found in dead_links(page)]
     dead += [(path, *found) for path in files for found in dead_names(path)]
+    dead += dead_identifiers(files)
     for path, line, target in dead:
         print(f"{path}:{line}: {target} leads nowhere")
     return 1 if dead else 0

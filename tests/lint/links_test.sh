@@ -24,3 +24,8 @@ expect 'docs/none.md' 'See [a](docs/none.md).'
 expect 'docs/page.md#three' 'See [a](docs/page.md#three).'
 expect '#none' 'See [a](#none).'
 expect 'docs/none.md' 'See `docs/none.md`.'
+
+expect '' 'No link.'
+printf 'int present[1];\n' >table.c
+printf 'Add a row to `present[]`, and call `absent()`.\n' >CONTRIBUTING.md
+[ "$(python3 "$check" "$dir")" = "CONTRIBUTING.md:1: absent leads nowhere" ] || { echo "links_test: a missing function was not noticed"; exit 1; }
