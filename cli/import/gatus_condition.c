@@ -115,10 +115,13 @@ static bool holds(const struct gatus_condition *c, const char *text)
 		same |= strcmp(json_string_value(one), text) == 0;
 	json_decref(values);
 	free(pattern);
-	return gatus_is(c, "==")   ? same
-	       : gatus_is(c, "!=") ? !same
-				   : value == bound
-		       ? c->operator[1] == '=' : (value < bound) == (c->operator[0] == '<');
+	if (gatus_is(c, "=="))
+		return same;
+	if (gatus_is(c, "!="))
+		return !same;
+	if (value == bound)
+		return c->operator[1] == '=';
+	return (value < bound) == (c->operator[0] == '<');
 }
 
 /* ---- one converter per placeholder. Each returns NULL, or why there is no such expectation. */

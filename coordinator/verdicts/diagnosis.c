@@ -255,7 +255,7 @@ static int64_t outage_began_at(const struct watch *w, const struct witness *all,
 						: at_ms;
 }
 
-static enum sight sight_of(const struct witness *one, int64_t began_at_ms)
+static enum sight region_status_of(const struct witness *one, int64_t began_at_ms)
 {
 	bool is_current = counts(one) || one->fate == FATE_OUTVOTED;
 
@@ -276,7 +276,8 @@ bool diagnosis_voter_works(const struct watched_monitor *wd, int i)
 
 	for (size_t k = 0; k < n; k++)
 		if (all[k].voter == &wd->w->voter[i])
-			return sight_of(&all[k], outage_began_at(wd->w, all, n)) == SIGHT_WORKS;
+			return region_status_of(&all[k], outage_began_at(wd->w, all, n)) ==
+			       SIGHT_WORKS;
 	return false;
 }
 
@@ -295,7 +296,7 @@ json_t *diagnosis_regions(const struct watched_monitor *wd, enum alert_kind kind
 		"{s:[], s:[], s:[]}", lists[SIGHT_FAILS], lists[SIGHT_WORKS], lists[SIGHT_PENDING]);
 
 	for (size_t i = 0; i < n; i++) {
-		sight = (enum sight)max_i64(sight, sight_of(&all[i], began_at_ms));
+		sight = (enum sight)max_i64(sight, region_status_of(&all[i], began_at_ms));
 		if (i + 1 < n && by_region(&all[i], &all[i + 1]) == 0)
 			continue;
 		if (lists[sight])
@@ -395,7 +396,7 @@ json_t *diagnosis_changes(const struct watched_monitor *wd, enum alert_kind kind
 	return changes;
 }
 
-/* Takes VALUE, which is as diagnosis.h describes it. */
+/* Takes ownership of VALUE. NULL keeps the member; an empty value removes it. */
 static void update_member(json_t *alert, const char *name, json_t *value)
 {
 	if (json_object_size(value) + json_array_size(value) > 0)

@@ -15,6 +15,8 @@
 
 #define CHECKS 24
 
+enum { LETTER_UP = 'u', LETTER_DEGRADED = 'g', LETTER_DOWN = 'd' };
+
 struct latest {
 	struct listing listing;
 	struct id ids[QUERY_IDS_MAX];
@@ -60,8 +62,8 @@ static bool was_down(const struct latest *l, int64_t from_s, int64_t to_s)
 static char letter_of(const struct round *round, bool has_outage)
 {
 	if (round->succeeded == 0 || (has_outage && round->failed > 0))
-		return 'd';
-	return round->failed > 0 || round->warned ? 'g' : 'u';
+		return LETTER_DOWN;
+	return round->failed > 0 || round->warned ? LETTER_DEGRADED : LETTER_UP;
 }
 
 /* An interval without a result gets no letter: jitter leaves such gaps, too. */
