@@ -153,6 +153,7 @@ void import_print_remaining_commands(const struct import *im, FILE *out);
 /* ---- private.c: what a new installation may not contact. Each member is a set of keys. */
 struct import_private {
 	json_t *targets, *receivers; /* hosts */
+	json_t *local;               /* hosts that depend on the machine, such as localhost */
 	json_t *networks;            /* around the hosts that are addresses */
 	json_t *ports;               /* of receivers */
 };

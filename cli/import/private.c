@@ -19,52 +19,67 @@
 
 #define NETWORKS_MAX 4 /* more are merged into wider ones */
 
+/* The prefix length of the widest network that is offered. These have none, because they would be
+ * those of the probe's own machine. */
+#define NOT_OFFERED (-1)
 static const struct {
 	const char *cidr;
-	int bits;
-} private_ranges[] = {{"10.0.0.0/8", 8}, {"172.16.0.0/12", 12}, {"192.168.0.0/16", 16},
-	{"100.64.0.0/10", 10}, {"fc00::/7", 48}};
+	int widest_bits;
+} ranges[] = {{"10.0.0.0/8", 8}, {"172.16.0.0/12", 12}, {"192.168.0.0/16", 16},
+	{"100.64.0.0/10", 10}, {"fc00::/7", 48}, {"127.0.0.0/8", NOT_OFFERED},
+	{"::1/128", NOT_OFFERED}, {"169.254.0.0/16", NOT_OFFERED}, {"fe80::/10", NOT_OFFERED}};
 
-/* The prefix length of the widest network around HOST that is offered; 0: HOST is no private
- * address. */
+/* 0: HOST is no address, or one that needs no permission. */
 static int widest_bits(const char *host, struct in6_addr *address)
 {
-	char *mapped = mem_printf("%s%s", strchr(host, ':') ? "" : "::ffff:", host);
+	bool is_ipv4 = !strchr(host, ':');
+	char *mapped = mem_printf("%s%s", is_ipv4 ? "::ffff:" : "", host);
 	bool is_address = inet_pton(AF_INET6, mapped, address) == 1;
+	struct sockaddr_in ipv4 = {.sin_family = AF_INET};
 	struct cidr range;
 	const char *why;
 
 	free(mapped);
-	for (size_t i = 0; is_address && i < ARRAY_LEN(private_ranges); i++)
-		if (cidr_parse(private_ranges[i].cidr, &range, &why) == 0 &&
-			cidr_has(&range, address))
-			return private_ranges[i].bits;
-	return 0;
+	if (!is_address)
+		return 0;
+	for (size_t i = 0; i < ARRAY_LEN(ranges); i++)
+		if (cidr_parse(ranges[i].cidr, &range, &why) == 0 && cidr_has(&range, address))
+			return ranges[i].widest_bits;
+	const struct sockaddr_in6 ipv6 = {.sin6_family = AF_INET6, .sin6_addr = *address};
+
+	memcpy(&ipv4.sin_addr, address->s6_addr + 12, sizeof(ipv4.sin_addr));
+	if (policy_permits(&(struct policy){0},
+		    is_ipv4 ? (const struct sockaddr *)&ipv4 : (const struct sockaddr *)&ipv6))
+		return 0;
+	return is_ipv4 ? 24 : 64;
 }
 
-static bool is_private(const char *host)
+static bool is_private_name(const char *host)
 {
 	static const char *const domains[] = {
 		"lan", "local", "localdomain", "internal", "intranet", "home", "home.arpa", "corp"};
-	struct in6_addr address;
 
 	for (size_t i = 0; i < ARRAY_LEN(domains); i++)
 		if (host_ends_in(host, domains[i]))
 			return true;
-	return (*host && !strpbrk(host, ".:{")) || strncmp(host, "127.", 4) == 0 ||
-	       text_same(host, "::1") || widest_bits(host, &address) > 0;
+	return *host && !strpbrk(host, ".:{");
 }
 
-static void add_host(json_t *hosts, const char *target)
+static void add_host(struct import_private *p, json_t *hosts, const char *target)
 {
 	char host[URL_HOST_SIZE];
+	struct in6_addr address;
 
 	url_host(target, host);
-	if (is_private(host))
+	int bits = widest_bits(host, &address);
+
+	if (bits == NOT_OFFERED || host_ends_in(host, "localhost"))
+		json_object_set_new(p->local, host, json_null());
+	else if (bits > 0 || is_private_name(host))
 		json_object_set_new(hosts, host, json_null());
 }
 
-static void add_targets(json_t *hosts, const json_t *monitor)
+static void add_targets(struct import_private *p, const json_t *monitor)
 {
 	const json_t *step;
 	size_t i;
@@ -73,11 +88,11 @@ static void add_targets(json_t *hosts, const json_t *monitor)
 		const char *type = check_kind_names[kind], *target = member_text(monitor, type);
 
 		if (target && !text_same(type, "heartbeat") && !text_same(type, "dns"))
-			add_host(hosts, target);
+			add_host(p, p->targets, target);
 	}
-	add_host(hosts, value_text(monitor, "request.server", ""));
+	add_host(p, p->targets, value_text(monitor, "request.server", ""));
 	json_array_foreach (json_object_get(monitor, "steps"), i, step)
-		add_host(hosts, member_text_or_empty(step, "url"));
+		add_host(p, p->targets, member_text_or_empty(step, "url"));
 }
 
 static const char *text_or_secret_value(const struct import *im, const json_t *value)
@@ -104,7 +119,7 @@ static void add_receiver(const struct import *im, struct import_private *p, json
 		int port = url_port(&url, 587);
 		char number[16];
 
-		add_host(p->receivers, text);
+		add_host(p, p->receivers, text);
 		snprintf(number, sizeof(number), "%d", port);
 		if (port > 0 && port != 443 && port != 465 && port != 587)
 			json_object_set_new(p->ports, number, json_null());
@@ -143,10 +158,11 @@ void import_private_init(struct import_private *p, const struct import *im)
 	json_t *one;
 	size_t i;
 
-	*p = (struct import_private){json_object(), json_object(), json_object(), json_object()};
+	*p = (struct import_private){
+		json_object(), json_object(), json_object(), json_object(), json_object()};
 	json_array_foreach (im->monitors, i, one)
 		if (!json_is_false(json_object_get(one, "enabled")))
-			add_targets(p->targets, one);
+			add_targets(p, one);
 	json_array_foreach (json_object_get(im->objects, "channels"), i, one)
 		add_receiver(im, p, one);
 	for (int fewer_bits = 0; fewer_bits <= 16; fewer_bits += 8) {
@@ -164,4 +180,5 @@ void import_private_clear(struct import_private *p)
 	json_decref(p->receivers);
 	json_decref(p->networks);
 	json_decref(p->ports);
+	json_decref(p->local);
 }

@@ -173,8 +173,16 @@ static void print_losses(const struct import *im, FILE *out)
 
 static void print_private(const struct import_private *p, FILE *out)
 {
-	const char *title = "Allow:";
+	const char *title = "Change:";
+	char *local = brief_list(p->local);
 
+	if (*local)
+		print_paragraph(out, &title,
+			"%s: this meant the other system's host, and is not permitted here. Replace it "
+			"in the files before you apply them.",
+			local);
+	free(local);
+	title = "Allow:";
 	print_names(out, &title, "private target", p->targets);
 	print_names(out, &title, "private receiver", p->receivers);
 	if (*title)

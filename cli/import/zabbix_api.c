@@ -274,6 +274,13 @@ static void read_hosts(struct session *s, const json_t *ids)
 				"{'output':'extend','selectPreprocessing':'extend','selectTags':['tag','value']," CHECKS
 				"}",
 				"hostids", false}},
+		/* The report names the checks that agents run, since they are lost. */
+		{"items",
+			{"item.get",
+				"{'output':['itemid','hostid','type','name','key_'],'filter':{'type':[0,7]},"
+				"'search':{'key_':['web.','net.tcp.service','net.tcp.port','net.dns']},"
+				"'startSearch':true,'searchByAny':true}",
+				"hostids", false}},
 		{"web_items",
 			{"item.get",
 				"{'output':['itemid','key_'],'webitems':true,'filter':{'type':9}}",

@@ -42,6 +42,12 @@ static bool is_service(const char *key)
 	return strncmp(key, "net.tcp.service", 15) == 0 || strncmp(key, "net.udp.service", 15) == 0;
 }
 
+static bool is_check_of_agent(const char *key)
+{
+	return is_service(key) || strncmp(key, "web.", 4) == 0 ||
+	       strncmp(key, "net.tcp.port", 12) == 0 || strncmp(key, "net.dns", 7) == 0;
+}
+
 static bool is_timing(const json_t *item)
 {
 	return strstr(member_text_or_empty(item, "key"), ".service.perf[") != NULL;
@@ -253,6 +259,10 @@ static void make_check(struct import *im, const json_t *item, json_t *rest)
 
 	if (zabbix_is_type(item, "HTTP_AGENT", "19")) {
 		zabbix_http_agent(im, rest);
+	} else if (!zabbix_is_type(item, "SIMPLE", "3") && is_check_of_agent(key)) {
+		im->kind = "agent check";
+		import_skip(im, field,
+			"an agent runs it on its host. Add an http, tls, tcp or dns monitor if a probe can reach the target");
 	} else if (!zabbix_is_type(item, "SIMPLE", "3")) {
 		im->kind = "metric";
 		import_skip(im, field,

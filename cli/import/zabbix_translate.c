@@ -35,7 +35,7 @@ struct api_field {
 			  TEXT("ssl_cert_file"), TEXT("ssl_key_file"), TEXT("ssl_key_password")
 
 static const struct api_field
-	api_item[] = {TEXT("name"), {"type", NULL, "3=SIMPLE 15=CALCULATED 18=DEPENDENT 19=HTTP_AGENT", NULL},
+	api_item[] = {TEXT("name"), {"type", NULL, "0=ZABBIX_PASSIVE 3=SIMPLE 7=ZABBIX_ACTIVE 15=CALCULATED 18=DEPENDENT 19=HTTP_AGENT", NULL},
 		{"key_", NULL, NULL, "key"}, {"delay", "1m", NULL, NULL}, STATUS, TEXT("params"), TEXT("description"),
 		{"timeout", "3s", NULL, NULL}, {"interfaceid", "0", NULL, "interface_ref"}, {0}},
 	api_agent[] = {LOGIN("authtype"), TEXT("username"), TEXT("password"), TEXT("url"), TEXT("posts"),

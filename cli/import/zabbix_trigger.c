@@ -386,6 +386,34 @@ static json_t *convert_all(struct conversion *c, const json_t *triggers, json_t 
 	return left;
 }
 
+/* Whether TRIGGER uses more than response times, and values that depend on a check. */
+static bool may_report_failure(const struct conversion *c, const json_t *trigger)
+{
+	json_t *references = zabbix_references(member_text_or_empty(trigger, "expression")), *one;
+	bool may = json_array_size(references) == 0;
+	size_t i;
+
+	json_array_foreach (references, i, one)
+		may |= !begins(one, "icmppingsec") && !begins(one, "web.test.time[") &&
+		       !begins(one, "web.test.in[") &&
+		       !json_object_get(
+			       zabbix_scope_entry(&c->scope, zabbix_of(c->im), one), "master");
+	json_decref(references);
+	return may;
+}
+
+/* A trigger that is left may fire sooner than the converted ones, whose wait would hide it. */
+static void drop_uncertain_wait(struct conversion *c, const json_t *left)
+{
+	for (size_t i = 0; c->after_ms > 0 && i < json_array_size(left); i++) {
+		if (!may_report_failure(c, json_array_get(left, i)))
+			continue;
+		c->after_ms = 0;
+		import_report_field(c->im, IMPORT_APPROXIMATED, FIELD, NULL,
+			"the alert opens without a wait, because a trigger that is not converted may have none");
+	}
+}
+
 static void report_conversion(const struct conversion *c, const json_t *left)
 {
 	char text[DURATION_TEXT_SIZE];
@@ -434,6 +462,7 @@ struct zabbix_decision zabbix_triggers(struct import *im, const json_t *checks)
 		json_decref(left);
 		left = convert_all(&c, c.scope.triggers, d.outage_triggers);
 	}
+	drop_uncertain_wait(&c, left);
 	report_conversion(&c, left);
 	d.is_used = json_array_size(c.scope.triggers) > 0 || c.scope.is_cut;
 	json_decref(left);

@@ -143,17 +143,18 @@ def test_import_first_screen(lab: Lab) -> None:
     gotify: Row = {"type": "gotify", "gotifyserverurl": "http://127.0.0.1:8080", "gotifyapplicationToken": "AbCdEf123456789"}
     monitors: list[Row] = [{"name": "shop", "to": [1], "domain_expiry_notification": 1}, {"name": "container", "type": "docker"},
                            {"name": "weather", "url": "https://www.example.com/?token=0123456789abcdef", "to": [2]},
-                           {"name": "nas", "url": "http://nas.lan/", "to": [3]},
+                           {"name": "nas", "url": "http://nas.lan/", "to": [3]}, {"name": "lab", "url": "http://198.18.0.1/", "to": [1]},
                            *({"name": f"camera {i}", "url": f"http://10.1.{i}.5/"} for i in range(200))]
     _, report = convert(lab, c, monitors, [CHAT, gotify, {"type": "signal"}], ({"cron": "0 2 * * *"}, {"cron": "* * * * *", "title": "always"}))
     screen = report.partition("---- Details")[0]
-    for text in ("204 found, 203 written, 1 not possible", "203 monitors, 1 added monitor, 2 channels, 3 routes", "Paused:  1 monitor: weather",
+    for text in ("205 found, 204 written, 1 not possible", "204 monitors, 1 added monitor, 2 channels, 3 routes", "Paused:  1 monitor: weather",
                  "Silent:  200 monitors: camera 0, camera 1", "history", "1 monitor: container", "1 notification: n3", "1 maintenance window: always",
-                 "201 private targets: nas.lan, 10.1.0.5", "1 private receiver: 127.0.0.1", "  sudo quorate setup --allow 10.1.0.0/16 --receiver-port 8080\n"):
+                 "202 private targets: nas.lan, 198.18.0.1, 10.1.0.5", "Change:  127.0.0.1: ",
+                 "  sudo quorate setup --allow 198.18.0.0/24 --allow 10.1.0.0/16 --receiver-port 8080\n"):
         check(text in screen, f"{text!r} is in {screen}")
     check(len(screen.splitlines()) <= 36, f"the length of {screen}")
     check("camera 199" in report, "the details name every silent monitor")
     os.rename(lab.file("kuma.json"), lab.file("FILE"))
     output = run(lab, c, "\n".join(line for line in screen.splitlines() if re.match("  (sh|quorate apply|quorate maintenance) ", line)))
-    check("204 new monitors are muted" in output and not os.path.exists(lab.file("secrets.sh")), output)
+    check("205 new monitors are muted" in output and not os.path.exists(lab.file("secrets.sh")), output)
     equal(len(c.api.items("/api/v1/maintenances")), 1, "the maintenance windows")

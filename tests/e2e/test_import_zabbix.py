@@ -112,7 +112,9 @@ def test_import_zabbix_api(lab: Lab) -> None:
     for i, (period, _) in enumerate(PERIODS):
         desk.maintenance({**period, **NIGHT}, name=f"window {i}")
     desk.maintenance({"timeperiod_type": 0, "start_date": midnight() - 86400, "period": 3600}, name="yesterday")
-    Host(zabbix, "graph", "10.77.2.2", group).item("icmpping")
+    graph = Host(zabbix, "graph", "10.77.2.2", group).item("icmpping")
+    for key in ("web.certificate.get[example.com]", "system.uptime"):
+        graph.item(key, 0, name=key.split(".")[1][:6], interfaceid=graph.interface)
     Host(zabbix, "counted", "10.77.2.3", group).item("icmpping")
     hosts["uplink"].item("all", 15, params="last(/counted/icmpping)").trigger("last(@all)=0", description="one is down")
 
@@ -122,7 +124,7 @@ def test_import_zabbix_api(lab: Lab) -> None:
         "graph: icmpping": {"notify": "nobody", "zabbix-group-Office/Floor 1": "member"},
         "counted: icmpping": {"zabbix-group-Office/Floor 1": "member"}}, "the labels")
     for words in ("the dependency on 'router is broken' of router is left out", "the trigger 'one is down' is not converted", "the proxy 'office'",
-                  "coordinator.yml are still notified", "3 maintenance windows: window 5, window 6, window 7"):
+                  "1 agent check: graph: certif ", "metrics (1)", "coordinator.yml are still notified", "3 maintenance windows: window 5, window 6, window 7"):
         check(words in report, f"{words!r} in {report}")
     apply(lab, c)
     run(lab, c, "\n".join(re.findall(r"(?m)^ +(quorate (?:maintenance|route) add .*)", read(lab.file("report.txt")))))

@@ -122,6 +122,26 @@ static void triggers_become_options(void **state UNUSED)
 	}
 }
 
+static void a_trigger_that_is_left_is_not_delayed(void **state UNUSED)
+{
+	static const char *const rows[][2] = {
+		{"last(/h/web.test.fail[W])>0 and dayofweek()<6", "none"},
+		{"last(/h/web.test.in[W,,bps])<10K", "29m"}};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		char *report,
+			*more = mem_printf(
+				"  triggers: [{name: A, expression: 'min(/h/web.test.fail[W],30m)>0'}, {name: B, expression: '%s'}]",
+				rows[i][0]);
+		json_t *file = convert("  - {host: h, " STEPS "}", more, &report);
+
+		assert_option(file, "alert.after", rows[i][1], rows[i][0]);
+		json_decref(file);
+		free(more);
+		free(report);
+	}
+}
+
 #define URL(url)   "httptests: [{name: W, steps: [{name: S, url: '" url "'}]}]"
 #define STEP(more) "httptests: [{name: W, steps: [{name: S, url: 'http://h.example/', " more "}]}]"
 
@@ -247,6 +267,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(triggers_become_options),
+		cmocka_unit_test(a_trigger_that_is_left_is_not_delayed),
 		cmocka_unit_test(macros_are_replaced_or_pause),
 		cmocka_unit_test(dependencies_stay_within_the_limits),
 		cmocka_unit_test(labels_stay_within_the_limits),
