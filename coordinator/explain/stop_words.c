@@ -67,7 +67,8 @@ static bool is_describable(const json_t *path, const json_t *reported)
 	const char *router = member_text(reported, "by");
 	struct sighting s = sighting_of(path);
 
-	if (!router || s.outcome == TRACE_OPEN || s.outcome == TRACE_REFUSED)
+	/* Each region can be rejected by a router of its own. */
+	if (!router || s.outcome != TRACE_SILENT)
 		return true;
 	if (s.loop.router[0] || s.is_endless)
 		return path_place_of(path, router) > 0;
@@ -205,8 +206,13 @@ static int merge(struct sighting s[2], const json_t *first, const json_t *second
 	bool is_one_region = text_same(s[0].from[0], s[1].from[0]);
 
 	if (agree(&s[0], &s[1])) {
-		s[0].from[1] = is_one_region ? NULL : s[1].from[0];
-		s[0].hop[1] = s[1].hop[0];
+		/* A digest compares the words of its alerts, so the regions have a fixed order. */
+		int later = strcmp(s[0].from[0], s[1].from[0]) <= 0;
+		const struct sighting other = s[later];
+
+		s[0] = s[!later];
+		s[0].from[1] = is_one_region ? NULL : other.from[0];
+		s[0].hop[1] = other.hop[0];
 		return 1;
 	}
 	if (is_one_region) {

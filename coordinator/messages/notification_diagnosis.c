@@ -120,7 +120,13 @@ static void add_path_end(struct notification *n, char *words, long long alerts, 
 	/* The fault may have moved since, while the error has stayed the same. */
 	mem_append(
 		&words, "%s", is_japanese(n) ? "（障害の発生時" : " (at the start of the outage");
-	if (of > 1)
+	/* The other alerts may only have been traced later, or from other regions. */
+	if (alerts < of)
+		mem_append(&words,
+			is_japanese(n) ? "、少なくとも%lld件／%lld件"
+				       : "; at least %lld of %lld alerts",
+			alerts, of);
+	else if (of > 1)
 		mem_append(&words, is_japanese(n) ? "、%lld件／%lld件" : "; %lld of %lld alerts",
 			alerts, of);
 	mem_append(&words, "%s", is_japanese(n) ? "）" : ")");

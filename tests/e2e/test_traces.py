@@ -94,7 +94,7 @@ def test_traces(lab: Lab) -> None:
     for name, words in (("host", f"{core} responds neither to ping nor on port 80"), ("port", f"{core} responds to ping, but not on port 80"),
                         ("ipv6", f"the last router that responds is {CORE6} (hop 2); the host responds to ping, but not on port 80")):
         stop = traced_alert(c, name)["paths"]["stop"]
-        check(stop in (f"from tokyo and frankfurt, {words}", f"from frankfurt and tokyo, {words}"), f"{name}: {stop}")
+        check(stop == f"from frankfurt and tokyo, {words}", f"{name}: {stop}")
 
     alert = traced_alert(c, "one", "regional")
     paths = alert["paths"]

@@ -40,30 +40,30 @@ static const struct {
 	const char *tokyo, *paris, *english, *japanese;
 } rows[] = {
 	{TO_EDGE PINGS, TO_EDGE PINGS,
-		"from tokyo and paris, " EDGE_EN "the host responds to ping, but not on port 443",
-		"tokyo と paris からは、" EDGE_JA "ホストは ping に応答しますが、ポート 443 では応答しません"},
+		"from paris and tokyo, " EDGE_EN "the host responds to ping, but not on port 443",
+		"paris と tokyo からは、" EDGE_JA "ホストは ping に応答しますが、ポート 443 では応答しません"},
 	{TO_EDGE NO_PINGS, NULL,
 		"from tokyo, " EDGE_EN "the host responds neither to ping nor on port 443",
 		"tokyo からは、" EDGE_JA "ホストは ping に応答せず、ポート 443 では応答しません"},
 	{"'hops':[]", "'hops':[" QUIET "{}]",
-		"from tokyo and paris, no router responds; " NO_PORT_EN,
-		"tokyo と paris からは、応答するルーターがありません。" NO_PORT_JA},
+		"from paris and tokyo, no router responds; " NO_PORT_EN,
+		"paris と tokyo からは、応答するルーターがありません。" NO_PORT_JA},
 	{TO_EDGE, "'hops':[" QUIET "{'address':'198.18.9.2'}]",
-		"from tokyo and paris, the last router that responds is 198.18.9.2 (hops 3 and 2); " NO_PORT_EN,
-		"tokyo と paris からは、最後に応答するルーターは 198.18.9.2（ホップ 3 と 2）です。" NO_PORT_JA},
+		"from paris and tokyo, the last router that responds is 198.18.9.2 (hops 2 and 3); " NO_PORT_EN,
+		"paris と tokyo からは、最後に応答するルーターは 198.18.9.2（ホップ 2 と 3）です。" NO_PORT_JA},
 	{"'hops':[" NINE NINE NINE QUIET QUIET END("198.18.9.2"), NULL, "from tokyo, the trace ends after 30 hops, at the router 198.18.9.2; " NO_PORT_EN,
 		"tokyo からは、30 ホップ先でもルーター（198.18.9.2）が応答します。" NO_PORT_JA},
 
 	/* Loops, with the gaps that a limit on ICMP errors leaves. */
 	{LOOP, NULL, "from tokyo, " LOOP_EN, "tokyo からは、パケットが 10.0.0.1 と 10.0.0.2 を通ってループしています"},
-	{SHORT_LOOP NO_PINGS, "'hops':[" HOP("10.0.0.2") HOP("10.0.0.1") QUIET QUIET HOP("10.0.0.2") QUIET QUIET END("10.0.0.1"), "from tokyo and paris, " LOOP_EN, NULL},
+	{SHORT_LOOP NO_PINGS, "'hops':[" HOP("10.0.0.2") HOP("10.0.0.1") QUIET QUIET HOP("10.0.0.2") QUIET QUIET END("10.0.0.1"), "from paris and tokyo, " LOOP_EN, NULL},
 	{"'hops':[" HOP("10.0.0.1") QUIET HOP("10.0.0.1") QUIET END("10.0.0.1"), NULL, "from tokyo, the packets go in a loop through 10.0.0.1", NULL},
 	{"'hops':[" HOP("10.0.0.1") QUIET HOP("198.18.9.2") QUIET END("198.18.9.2"), NULL, "from tokyo, " EDGE_EN NO_PORT_EN, NULL},
 	{"'hops':[" HOP("10.0.0.1") QUIET HOP("198.18.9.2") HOP("198.18.9.2") END("198.18.9.2"), NULL, "from tokyo, " EDGE_EN NO_PORT_EN, NULL},
 
 	/* The probe's own network may drop all ICMP. */
-	{BRIDGE NO_PINGS, "'hops':[" HOP("172.17.0.1") END("100.64.0.1") NO_PINGS, "from tokyo and paris, " UNKNOWN_EN NO_PORT_EN,
-		"tokyo と paris からは、プローブ側のネットワークより先が見えないため、場所は不明です。" NO_PORT_JA},
+	{BRIDGE NO_PINGS, "'hops':[" HOP("172.17.0.1") END("100.64.0.1") NO_PINGS, "from paris and tokyo, " UNKNOWN_EN NO_PORT_EN,
+		"paris と tokyo からは、プローブ側のネットワークより先が見えないため、場所は不明です。" NO_PORT_JA},
 	{BRIDGE PINGS, NULL, "from tokyo, " UNKNOWN_EN "the host responds to ping, but not on port 443", NULL},
 	{BRIDGE ",'address':'10.1.0.1'", NULL, "from tokyo, " UNKNOWN_EN NO_PORT_EN, NULL},
 	{"'hops':[" HOP("fd00::1") END("fd00:1::1") ",'address':'2001:db8::1'", NULL, "from tokyo, " UNKNOWN_EN NO_PORT_EN, NULL},
@@ -91,8 +91,8 @@ static const struct {
 		"tokyo からは、198.18.9.2（ホップ 3）がポート 443 への接続に「到達不能」を返します。ホストは ping に応答しません"},
 	{"'outcome':'prohibited'," TO_HOST, NULL, "from tokyo, the host rejects connections to port 443 as \"administratively prohibited\"", NULL},
 	{"'outcome':'unreachable','hops':[]", NULL, "from tokyo, a hop rejects connections to port 443 as \"unreachable\"", NULL},
-	{"'outcome':'open'," TO_HOST PINGS, "'outcome':'open'," TO_HOST, "from tokyo and paris, port 443 responded at the time of the trace",
-		"tokyo と paris からは、トレースの時点でポート 443 が応答しました"},
+	{"'outcome':'open'," TO_HOST PINGS, "'outcome':'open'," TO_HOST, "from paris and tokyo, port 443 responded at the time of the trace",
+		"paris と tokyo からは、トレースの時点でポート 443 が応答しました"},
 	{"'outcome':'refused'," TO_HOST, NULL, "from tokyo, connections to port 443 were refused at the time of the trace",
 		"tokyo からは、トレースの時点でポート 443 への接続が拒否されました"},
 
@@ -176,6 +176,7 @@ static void no_trace_contradicts_the_router_of_the_error(void **state UNUSED)
 {
 	// clang-format off
 #define BEFORE_EDGE     "'hops':[" HOP("10.0.0.1") END("198.18.1.1")
+#define REJECTS         "rejects connections to port 443 as \"unreachable\""
 #define LACKS(router)   "the trace is inconclusive: it lacks the error that " router " reported"
 	static const struct {
 		const char *code, *by, *tokyo, *paris, *stop;
@@ -187,6 +188,8 @@ static void no_trace_contradicts_the_router_of_the_error(void **state UNUSED)
 		{"l3.prohibited", "198.18.9.2", "'outcome':'open'," TO_HOST, NULL, "from tokyo, port 443 responded at the time of the trace"},
 		{"l3.ttl_exceeded", "198.18.9.2", TO_EDGE, NULL, LACKS("198.18.9.2")},
 		{"l3.ttl_exceeded", "10.0.0.1", SHORT_LOOP, NULL, "from tokyo, " LOOP_EN},
+		{"l3.host_unreachable", "198.18.1.1", "'outcome':'unreachable'," BEFORE_EDGE, "'outcome':'unreachable'," TO_EDGE,
+			"from tokyo, 198.18.1.1 (hop 2) " REJECTS ". From paris, 198.18.9.2 (hop 3) " REJECTS},
 		{"l3.no_route", "a system", TO_EDGE, NULL, "from tokyo, " EDGE_EN NO_PORT_EN},
 	};
 	// clang-format on
