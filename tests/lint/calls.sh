@@ -7,6 +7,8 @@ objects=${1:?usage: calls.sh FOLDER}
 # probe/engine finds the check types, coordinator/notify the channel types, coordinator/store its backends and coordinator/api the
 # routes of its subdirectories in tables: these calls back are the plugs for new ones.
 plug='^(check_type_find|channel_types|channel_type_of|sqlite_backend|memory_backend|postgres_backend|overview_resource|region_status_resource|latest_checks_resource|openapi_resource)$'
+# These directories only group files by subject, and count as their parent. The planner is a layer.
+subject='^coordinator/(core|verdicts|registry)/'
 
 sources() { [ ! -d "$1" ] || (cd "$1" && find probe coordinator cli proto -name '*.c' ! -name main.c); }
 # The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U). The sources and their groups select the objects,
@@ -14,7 +16,9 @@ sources() { [ ! -d "$1" ] || (cd "$1" && find probe coordinator cli proto -name 
 names() {
     { sources .; sources "$objects/../unity"; } | sed 's/c$/o/' |
         (cd "$objects" && while read -r object; do [ ! -e "$object" ] || echo "$object"; done | xargs -r nm -A -g "$2") |
-        awk -v plug="$plug" '{ sub(/:.*/, "", $1); sub(/\/[^\/]*$/, "", $1) } $NF !~ plug && $NF !~ /^_/ { print $1, $NF }' | sort -u >"$1"
+        awk -v plug="$plug" -v subject="$subject" '{ sub(/:.*/, "", $1); sub(/\/[^\/]*$/, "", $1) }
+            $1 ~ subject && $1 != "coordinator/core/planner" { sub(/\/[^\/]*$/, "", $1) }
+            $NF !~ plug && $NF !~ /^_/ { print $1, $NF }' | sort -u >"$1"
 }
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT

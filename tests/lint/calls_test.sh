@@ -32,5 +32,12 @@ object probe/net/back.o 'int high(void); int back(void) { return high(); }'
 expect 'call each other in a circle'
 rm probe/net/back.c # its object stays behind
 expect ''
+object coordinator/core/outage/part.o 'int core(void); int part(void) { return core(); }'
+object coordinator/core/whole.o 'int part(void); int whole(void) { return part(); }'
+expect ''
+rm coordinator/core/outage/part.c
+object coordinator/core/planner/part.o 'int core(void); int part(void) { return core(); }'
+expect 'call each other in a circle'
+rm coordinator/core/planner/part.c
 object cli/core.o 'int core(void) { return 2; }'
 expect 'Two libraries define these names: core'

@@ -7,12 +7,18 @@ function fault(text) {
 	faults = 1
 }
 
+# The directories below core/, verdicts/ and registry/ only group files by subject, except for the planner.
+function without_subject(folder) {
+	if (folder ~ /^coordinator\/(core|verdicts|registry)\/[^\/]*$/ && folder != "coordinator/core/planner") sub(/\/[^\/]*$/, "", folder)
+	return folder
+}
+
 # The folder whose rules FILE follows; files of the tests have none.
 function layer_of(file) {
 	if (file !~ /^(include|proto|probe|coordinator|cli)\//) return ""
 	if (file ~ /^include\//) return "include"
 	sub(/\/[^\/]*$/, "", file)
-	return file
+	return without_subject(file)
 }
 
 # FOLDER may include itself, include/quorate and OTHERS. These are below the same top-level folder, unless they begin with "/".
@@ -133,15 +139,13 @@ layer == "" { next }
 	split($0, part, "\"")
 	name = part[2]
 	folder = name; sub(/\/[^\/]*$/, "", folder); sub(/^quorate$/, "include/quorate", folder)
+	folder = without_subject(folder)
 	if (!(layer in known))
 		fault(layer "/ has no row in the table of tests/lint/layers.awk")
 	else if (!((layer, folder) in may) && !is_context(name))
 		fault("\"" name "\" must not be included by " layer "/")
-	if (name ~ /(_|\/)internal\.h$/) {
-		own = FILENAME; sub(/[^\/]*$/, "", own)
-		theirs = name; sub(/[^\/]*$/, "", theirs)
-		if (own != theirs) fault("\"" name "\" is private to " theirs)
-	}
+	if (name ~ /(_|\/)internal\.h$/ && folder != layer)
+		fault("\"" name "\" is private to " folder "/")
 }
 
 /^[ \t]*#[ \t]*include[ \t]*</ {

@@ -85,6 +85,16 @@ expect coordinator/core/x.c 'must not be included' '#include <jansson.h>'
 expect coordinator/core/x.c 'no memory, log or clock' '	struct vote *v = malloc(8);'
 expect coordinator/core/x.c 'no memory, log or clock' '	log_info("x");'
 expect coordinator/core/x.c '' '	freely(now_ms);'
+# A subject's directory follows the rules of its parent.
+mkdir coordinator/core/outage coordinator/core/planner coordinator/registry/files
+expect coordinator/core/x.c '' '#include "coordinator/core/outage/y.h"'
+expect coordinator/core/outage/x.c '' '#include "coordinator/core/watch_internal.h"'
+expect coordinator/core/outage/x.c 'no memory, log or clock' '	log_info("x");'
+expect coordinator/core/outage/x.c 'must not be included by coordinator/core/' '#include "coordinator/core/planner/y.h"'
+expect coordinator/core/planner/x.c 'is private to coordinator/core/' '#include "coordinator/core/watch_internal.h"'
+expect coordinator/registry/files/x.c 'must not be included by coordinator/registry/' '#include "coordinator/verdicts/views/y.h"'
+expect coordinator/api/x.c '' '#include "coordinator/registry/files/y.h"'
+expect coordinator/api/x.c 'is private to coordinator/registry/' '#include "coordinator/registry/files/apply_internal.h"'
 
 expect coordinator/api/x.c 'is an enum event_type' '	announce("alert.closed");'
 expect coordinator/api/x.c 'is an enum event_type' '	if (strncmp(type, "alerts.", 7) == 0)'
