@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/explain/page_title.h"
 
+#include "proto/base/html_references.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
@@ -12,6 +13,7 @@
 
 #define BLANKS   " \t\r\n\f"
 #define BOM      "\xef\xbb\xbf"
+#define NO_BREAK "\xc2\xa0"
 #define ELLIPSIS "..."
 
 /* ---- the head */
@@ -74,59 +76,17 @@ static char *raw_title(const char *at)
 
 /* ---- the text */
 
-/* Reads the character reference at AT into *C, and returns its length; 0: it is not known. */
-static size_t read_reference(const char *at, unsigned long *c)
-{
-	static const struct {
-		const char *name;
-		unsigned long c;
-	} names[] = {{"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}, {"&quot;", '"'},
-		{"&apos;", '\''}, {"&nbsp;", ' '}, {"&middot;", 0xb7}, {"&raquo;", 0xbb},
-		{"&ndash;", 0x2013}, {"&mdash;", 0x2014}, {"&rsquo;", 0x2019}, {"&hellip;", 0x2026},
-		{"&rsaquo;", 0x203a}};
-	bool is_hex = begins(at, "&#x");
-	char *end;
-
-	for (size_t i = 0; i < ARRAY_LEN(names); i++)
-		if (begins(at, names[i].name)) {
-			*c = names[i].c;
-			return strlen(names[i].name);
-		}
-	if (!begins(at, "&#") || !isxdigit((unsigned char)at[2 + is_hex]))
-		return 0;
-	*c = strtoul(at + 2 + is_hex, &end, is_hex ? 16 : 10);
-	bool is_character = *c > 0 && *c <= 0x10ffff && (*c < 0xd800 || *c > 0xdfff);
-
-	return *end == ';' && is_character ? (size_t)(end + 1 - at) : 0;
-}
-
-/* Writes C as UTF-8, and returns the position after it. */
-static char *put_character(char *to, unsigned long c)
-{
-	static const unsigned char leads[] = {0, 0xc0, 0xe0, 0xf0};
-	int more = (c >= 0x80) + (c >= 0x800) + (c >= 0x10000);
-
-	*to++ = (char)(leads[more] | c >> 6 * more);
-	while (more-- > 0)
-		*to++ = (char)(0x80 | (c >> 6 * more & 0x3f));
-	return to;
-}
-
 /* No character is longer than its reference, so TEXT is changed in place. */
 static void decode_references(char *text)
 {
-	char *to = text;
-	unsigned long c;
+	struct buf decoded;
 
-	for (const char *at = text; *at;) {
-		size_t n = *at == '&' ? read_reference(at, &c) : 0;
-		if (n > 0)
-			to = put_character(to, c);
-		else
-			*to++ = *at++;
-		at += n;
-	}
-	*to = '\0';
+	buf_init(&decoded, strlen(text));
+	if (html_references_decode(text, strlen(text), &decoded))
+		memcpy(text, buf_text(&decoded), decoded.size_bytes + 1);
+	buf_clear(&decoded);
+	for (char *at = text; (at = strstr(at, NO_BREAK));)
+		memset(at, ' ', strlen(NO_BREAK));
 }
 
 static void collapse_spaces(char *text)

@@ -3,7 +3,7 @@
 
 #include "probe/http/http_cookies.h"
 #include "probe/http/http_json.h"
-#include "probe/http/http_references.h"
+#include "proto/base/html_references.h"
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
 #include "proto/base/url.h"
@@ -211,7 +211,7 @@ static char *copy_of(struct save_context *a, const struct source *s, bool from_p
 	struct buf undone;
 	buf_init(&undone, s->n);
 	if (from_page && charset_is_markup(a->chain->hop.body.type) &&
-		http_references_decode(s->text, s->n, &undone))
+		html_references_decode(s->text, s->n, &undone))
 		return buf_take(&undone);
 	buf_clear(&undone);
 	return mem_strndup(s->text, s->n);

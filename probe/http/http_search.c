@@ -6,7 +6,7 @@
  */
 #include "probe/http/http_search.h"
 
-#include "probe/http/http_references.h"
+#include "proto/base/html_references.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
@@ -75,8 +75,8 @@ static void search_text(
 		return;
 	ensure(buf_add(&t->pending, data, n) == 0);
 	data = buf_text(&t->pending);
-	n = last ? t->pending.size_bytes : http_references_whole(data, t->pending.size_bytes);
-	if (!http_references_undo(data, n, &t->visible))
+	n = last ? t->pending.size_bytes : html_references_whole(data, t->pending.size_bytes);
+	if (!html_references_undo(data, n, &t->visible))
 		ensure(buf_add(&t->visible, data, n) == 0);
 	keep_last(&t->pending, t->pending.size_bytes - n);
 	search_window(s, t, &t->visible);
@@ -115,7 +115,7 @@ static void note_strings(struct http_search *s, const struct strings *strings, b
 		size_t n = strlen(strings->item[i]);
 
 		s->longest_bytes = n > s->longest_bytes ? n : s->longest_bytes;
-		s->undoes_references |= markup && http_references_may_hide(strings->item[i]);
+		s->undoes_references |= markup && html_references_may_hide(strings->item[i]);
 	}
 }
 

@@ -3,7 +3,7 @@
  * Searches a body for the strings of body_contains and body_not_contains while it arrives. The
  * memory does not grow with the body, and the result does not depend on how the body is divided
  * into pieces. The strings are also found in another character set than UTF-8 (http_charset.h), and
- * in HTML that writes them with references (http_references.h).
+ * in HTML that writes them with references (html_references.h).
  */
 #ifndef QUORATE_PROBE_HTTP_SEARCH_H
 #define QUORATE_PROBE_HTTP_SEARCH_H

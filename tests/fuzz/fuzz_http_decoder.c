@@ -4,7 +4,7 @@
  * when its sink does, and an error has a reason. The body is also decoded as the value of an HTML attribute.
  */
 #include "probe/http/http_decoder.h"
-#include "probe/http/http_references.h"
+#include "proto/base/html_references.h"
 #include "proto/base/mem.h"
 
 #include <stdint.h>
@@ -40,7 +40,7 @@ static void decode(const char *codings, const char *body, size_t n, size_t piece
 		ensure(out.size_bytes == n && memcmp(buf_text(&out), body, n) == 0);
 	http_decoder_free(d);
 	buf_reset(&out);
-	(void)http_references_decode(body, n, &out);
+	(void)html_references_decode(body, n, &out);
 	buf_clear(&out);
 }
 

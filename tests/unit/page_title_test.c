@@ -27,6 +27,7 @@ static void only_a_title_is_read(void **state UNUSED)
 		{503, "\xef\xbb\xbf<?xml version=\"1.0\"?><html><head>" TITLE("503 Backend fetch failed"), "503 Backend fetch failed"},
 		{503, "<!-- " TITLE("old") " --><script>a='" TITLE("b") "'</script><style>p{}</style>" TITLE("Maintenance"), "Maintenance"},
 		{503, TITLE("A &amp; B &#8211; &#x30E1;&#128295; &amp;lt; &unknown; &#0; &#xd800; &#"), "A & B – メ🔧 &lt; &unknown; &#0; &#xd800; &#"},
+		{503, TITLE("R&eacute;seau&nbsp; &rsaquo; Erreur"), "Réseau › Erreur"},
 		{503, TITLE("a&#10;Bcc: b&#x202e;\r\x1b<b>"), "a Bcc: b <b>"},
 		{503, TITLE("メンテナンス中"), "メンテナンス中"},
 		{503, TITLE(SEVENTY TEN), SEVENTY TEN},

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Supports the common named references. HTML has 2,000 more, mostly for rare symbols. */
-#include "probe/http/http_references.h"
+#include "proto/base/html_references.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
@@ -27,9 +27,9 @@ static const struct {
 } others[] = {{"amp", '&'}, {"lt", '<'}, {"gt", '>'}, {"quot", '"'}, {"apos", '\''},
 	{"ndash", 0x2013}, {"mdash", 0x2014}, {"lsquo", 0x2018}, {"rsquo", 0x2019},
 	{"ldquo", 0x201c}, {"rdquo", 0x201d}, {"bull", 0x2022}, {"hellip", 0x2026},
-	{"euro", 0x20ac}, {"trade", 0x2122}};
+	{"rsaquo", 0x203a}, {"euro", 0x20ac}, {"trade", 0x2122}};
 
-bool http_references_may_hide(const char *text)
+bool html_references_may_hide(const char *text)
 {
 	for (; *text != '\0'; text++)
 		if ((unsigned char)*text >= 0x80 || strchr(" &'\"", *text) != NULL)
@@ -135,7 +135,7 @@ static bool undo(const char *data, size_t n, bool reader, struct buf *out)
 	return true;
 }
 
-size_t http_references_whole(const char *data, size_t n)
+size_t html_references_whole(const char *data, size_t n)
 {
 	for (size_t i = n; i > 0 && n - i < REFERENCE_MAX && data[i - 1] != ';'; i--)
 		if (data[i - 1] == '&')
@@ -143,12 +143,12 @@ size_t http_references_whole(const char *data, size_t n)
 	return utf8_whole(data, n);
 }
 
-bool http_references_undo(const char *data, size_t n, struct buf *out)
+bool html_references_undo(const char *data, size_t n, struct buf *out)
 {
 	return undo(data, n, true, out);
 }
 
-bool http_references_decode(const char *data, size_t n, struct buf *out)
+bool html_references_decode(const char *data, size_t n, struct buf *out)
 {
 	return undo(data, n, false, out);
 }

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "probe/http/http_references.h"
+#include "proto/base/html_references.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "tests/unit/bound.h"
@@ -34,7 +34,7 @@ static void references_become_their_characters(void **state UNUSED)
 		size_t n = strlen(cases[i][0]);
 		struct buf out;
 		buf_init(&out, n);
-		bool differs = http_references_undo(cases[i][0], n, &out);
+		bool differs = html_references_undo(cases[i][0], n, &out);
 		if (differs != (cases[i][1] != NULL) ||
 			(differs && strcmp(buf_text(&out), cases[i][1]) != 0))
 			fail_msg("%s: %s", cases[i][0], buf_text(&out));
@@ -48,19 +48,19 @@ static void attributes_have_every_character(void **state UNUSED)
 	static const char text[] = "a&amp;b&lt;c&#62;&#x2B;&#x2f;&nbsp;\xc2\xa0&amp;lt;&unknown;";
 	struct buf out;
 	buf_init(&out, strlen(text));
-	assert_true(http_references_decode(text, strlen(text), &out));
+	assert_true(html_references_decode(text, strlen(text), &out));
 	assert_string_equal(buf_text(&out), "a&b<c>+/\xc2\xa0\xc2\xa0&lt;&unknown;");
 	buf_clear(&out);
 }
 
 static void only_some_texts_may_hide(void **state UNUSED)
 {
-	assert_true(http_references_may_hide("12 items"));
-	assert_true(http_references_may_hide("Don't"));
-	assert_true(http_references_may_hide("障害"));
-	assert_false(http_references_may_hide("Welcome"));
-	assert_false(http_references_may_hide("<html>"));
-	assert_false(http_references_may_hide(""));
+	assert_true(html_references_may_hide("12 items"));
+	assert_true(html_references_may_hide("Don't"));
+	assert_true(html_references_may_hide("障害"));
+	assert_false(html_references_may_hide("Welcome"));
+	assert_false(html_references_may_hide("<html>"));
+	assert_false(html_references_may_hide(""));
 }
 
 /* The least processor time of three tries; one try where no bound is enforced. */
@@ -74,7 +74,7 @@ static int64_t cost_us(size_t n)
 		struct buf out;
 		buf_init(&out, n);
 		int64_t began_us = clock_spent_us();
-		assert_false(http_references_undo(page, n, &out));
+		assert_false(html_references_undo(page, n, &out));
 		int64_t took_us = clock_spent_us() - began_us;
 		least_us = took_us < least_us ? took_us : least_us;
 		buf_clear(&out);
