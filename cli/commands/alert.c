@@ -49,7 +49,7 @@ static void add_row(struct table *t, const json_t *alert, bool mixed, bool on_te
 	free(subject);
 	table_add(t, text_ago(ago, value_text(alert, "opened_at", NULL)));
 	table_add(t, alert_lasted(alert, ago));
-	table_add(t, value_text(alert, "reason.text", value_text(alert, "reason.code", NULL)));
+	table_add(t, alert_reason_text(alert, value_text(alert, "reason.code", NULL)));
 }
 
 void evidence_alerts(struct cli *cli, const json_t *alerts)
@@ -179,7 +179,7 @@ static void print_page(struct cli *cli, const json_t *alert)
 	print_headline(cli, alert);
 	print_subject(cli, alert);
 	if (value_at(alert, "reason.code"))
-		evidence_printf(cli, "reason", "%s  (%s)", value_text(alert, "reason.text", "?"),
+		evidence_printf(cli, "reason", "%s  (%s)", alert_reason_text(alert, "?"),
 			value_text(alert, "reason.code", "?"));
 	evidence_print_diagnosis(cli, alert);
 	print_act(cli, alert, "began", "started_at", NULL);

@@ -353,6 +353,11 @@ void evidence_print_votes(struct cli *cli, const json_t *votes)
 	table_print(t, cli->out, cli->color, 0);
 }
 
+const char *alert_reason_text(const json_t *alert, const char *fallback)
+{
+	return value_text(alert, "reason.display", value_text(alert, "reason.text", fallback));
+}
+
 char *alert_lasted(const json_t *alert, char text[TEXT_SIZE])
 {
 	const char *started = value_text(alert, "started_at", value_text(alert, "opened_at", "")),

@@ -25,6 +25,8 @@ void evidence_print_paths(struct cli *cli, const json_t *paths);
 void evidence_print_votes(struct cli *cli, const json_t *votes);
 /* Prints alerts as a table. */
 void evidence_alerts(struct cli *cli, const json_t *alerts);
+/* The reason of ALERT as the coordinator words it for people, or else FALLBACK. */
+const char *alert_reason_text(const json_t *alert, const char *fallback);
 /* Writes for how long the cause of an alert has lasted. Returns TEXT. */
 char *alert_lasted(const json_t *alert, char text[TEXT_SIZE]);
 

@@ -57,7 +57,7 @@ static void print_subject(struct cli *cli, const json_t *alert)
 static void print_alert(struct cli *cli, const char *what, const json_t *alert)
 {
 	const char *severity = value_text(alert, "severity", "?");
-	const char *reason = value_text(alert, "reason.text", NULL);
+	const char *reason = alert_reason_text(alert, NULL);
 	bool closed = strcmp(what, "closed") == 0;
 	enum alert_kind kind = member_enum(alert, "kind", alert_kind_names, ALERT_KIND_COUNT);
 	char word[16], lasted[TEXT_SIZE];

@@ -7,6 +7,7 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/person_names.h"
 #include "coordinator/explain/audience.h"
+#include "coordinator/explain/seat_words.h"
 #include "coordinator/explain/paths.h"
 #include "coordinator/registry/customer_routes.h"
 #include "coordinator/verdicts/verdicts.h"
@@ -85,6 +86,13 @@ json_t *alert_for_caller(const struct api_request *r, const json_t *alert)
 	return alert_is_of(alert, caller_scope(r)) ? audience_own_alert(alert) : NULL;
 }
 
+/* Takes ownership of ALERT, which is as its reader may see it, and adds the wording for people. */
+static json_t *worded(json_t *alert, bool japanese)
+{
+	alert = seat_words_display(alert, japanese ? NOTIFICATION_JAPANESE : NOTIFICATION_ENGLISH);
+	return japanese ? json_convert(alert, audience_japanese) : alert;
+}
+
 /* A page takes too long for one turn of the loop, so each step writes one alert. */
 struct page {
 	struct listing listing;
@@ -112,8 +120,7 @@ static bool next_alert(struct listing *l)
 
 	json_decref(alert);
 	if ((seen = person_names_of_alert(l->r, seen)))
-		json_array_append_new(
-			l->items, p->japanese ? json_convert(seen, audience_japanese) : seen);
+		json_array_append_new(l->items, worded(seen, p->japanese));
 	if (p->next == p->limit && json_array_size(p->found) > p->limit)
 		snprintf(l->cursor, sizeof(l->cursor), "%s",
 			id ? id : member_text_or_empty(found, "id"));
@@ -229,8 +236,7 @@ static json_t *shown(const json_t *alert, int how)
 		      : how & SHOW_CUSTOMER ? audience_alert(alert)
 					    : for_provider(alert);
 
-	if (how & SHOW_JAPANESE)
-		out = json_convert(out, audience_japanese);
+	out = worded(out, how & SHOW_JAPANESE);
 	return how & SHOW_STORY ? json_convert(out, alert_story) : out;
 }
 

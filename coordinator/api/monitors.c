@@ -8,6 +8,7 @@
 #include "coordinator/api/waking.h"
 #include "coordinator/api/warnings/review.h"
 #include "coordinator/explain/audience.h"
+#include "coordinator/explain/seat_words.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/registry/emptied.h"
@@ -21,6 +22,7 @@
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "proto/base/text.h"
 #include "quorate/limits.h"
 #include "proto/monitor/monitor_warnings.h"
 
@@ -478,6 +480,9 @@ static void handle_monitor_explain(struct api_request *r)
 	}
 	if (view.customer)
 		explanation = json_convert(explanation, audience_explanation);
+	seat_words_display_findings(json_object_get(explanation, "agreement"),
+		json_object_get(explanation, "votes"), value_int(explanation, "rule.seats", 2),
+		view.japanese ? NOTIFICATION_JAPANESE : NOTIFICATION_ENGLISH);
 	if (view.japanese)
 		explanation = json_convert(explanation, audience_japanese);
 	api_add_waking(r, &view, &found->m, explanation);

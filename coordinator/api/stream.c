@@ -18,6 +18,7 @@
 #include "coordinator/alerts/position.h"
 #include "coordinator/api/http/server.h"
 #include "coordinator/explain/audience.h"
+#include "coordinator/explain/seat_words.h"
 
 #include "coordinator/registry/customer_guard.h"
 #include "proto/base/clock.h"
@@ -87,18 +88,28 @@ static json_t *reduce_report(const struct follower *f, const json_t *data)
 	return out;
 }
 
-/* EVENT for a customer: its own alerts, without the operator's side. To be freed; NULL: not at all. */
-static char *text_for_customer(const struct follower *f, const json_t *event)
+/* EVENT for a customer: its own alerts, without the operator's side. A new reference; NULL: not at all. */
+static json_t *for_customer(const struct follower *f, const json_t *event)
 {
 	json_t *out;
-	char *text;
 
 	if (!audience_may_read(event, f->scope))
 		return NULL;
 	out = audience_event(event);
 	if (json_object_get(json_object_get(out, "data"), "channel"))
 		json_object_set_new(out, "data", reduce_report(f, json_object_get(out, "data")));
-	text = dump_json(out, JSON_COMPACT);
+	return out;
+}
+
+/* The text of EVENT for the reader F. To be freed; NULL: it may not read it. */
+static char *format_event(const struct follower *f, const json_t *event)
+{
+	json_t *out = f->scope ? for_customer(f, event) : json_copy((json_t *)(uintptr_t)event);
+	json_t *data = json_incref(json_object_get(out, "data"));
+
+	if (data)
+		json_object_set_new(out, "data", seat_words_display(data, NOTIFICATION_ENGLISH));
+	char *text = out ? dump_json(out, JSON_COMPACT) : NULL;
 	json_decref(out);
 	return text;
 }
@@ -114,7 +125,7 @@ static void send_text(struct follower *f, int64_t sequence, const char *type, co
 
 static void send_event(struct follower *f, int64_t sequence, const json_t *event)
 {
-	char *text = f->scope ? text_for_customer(f, event) : dump_json(event, JSON_COMPACT);
+	char *text = format_event(f, event);
 
 	if (text)
 		send_text(f, sequence, json_string_value(json_object_get(event, "type")), text);

@@ -5,8 +5,10 @@
  */
 #include "coordinator/explain/alert_story.h"
 
+#include "coordinator/explain/facts_ja.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
+#include "coordinator/explain/seat_words.h"
 #include "proto/alert.h"
 #include "proto/base/buf.h"
 #include "proto/base/json_edit.h"
@@ -14,6 +16,7 @@
 #include "proto/base/plural.h"
 #include "proto/base/text.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define WORDS_MAX_BYTES ((size_t)16 * 1024)
@@ -37,12 +40,13 @@ struct evidence {
 	enum severity severity;
 	const struct alert_reason *reason;
 	json_t *quorum, *votes;
+	const char *noun; /* for a seat */
 };
 
 static struct evidence latest_evidence(const struct alert *a)
 {
 	return (struct evidence){a->kind, a->severity, &a->reason, json_block_load(&a->quorum),
-		json_block_load(&a->votes)};
+		json_block_load(&a->votes), "seat"};
 }
 
 /* An alert that has never changed has these facts in its own members. */
@@ -53,7 +57,7 @@ static struct evidence first_evidence(const struct alert *a)
 	if ((int)o->kind < 0 || (int)o->severity < 0)
 		return latest_evidence(a);
 	return (struct evidence){o->kind, o->severity, &o->reason, json_block_load(&o->quorum),
-		json_block_load(&o->votes)};
+		json_block_load(&o->votes), "seat"};
 }
 
 static void evidence_clear(struct evidence *e)
@@ -111,14 +115,27 @@ static void append_down_voters(struct buf *words, const json_t *votes)
 
 /* ---- why it opened */
 
-static void append_reason(struct buf *words, const struct alert_reason *reason)
+static void append_reason_text(struct buf *words, const struct evidence *e)
 {
-	if (reason->text)
-		append_words(words, ". Seen: %s", reason->text);
+	char *worded = facts_with_noun(e->reason->code, e->reason->text, e->noun);
+
+	append_words(words, "%s", worded ? worded : e->reason->text);
+	free(worded);
+}
+
+static void append_reason(struct buf *words, const struct evidence *e)
+{
+	const struct alert_reason *reason = e->reason;
+
+	if (reason->text) {
+		append_words(words, ". Seen: ");
+		append_reason_text(words, e);
+	}
 	if (reason->code)
 		append_words(words, " (%s)", reason->code);
 	if (reason->blocked)
-		append_words(words, ". All seats were refused, so the probes may be blocked");
+		append_words(
+			words, ". All %ss were refused, so the probes may be blocked", e->noun);
 }
 
 static void append_rounds(struct buf *words, int rounds)
@@ -135,12 +152,12 @@ static void why_down(struct buf *words, const struct evidence *e)
 {
 	const json_t *quorum = e->quorum;
 
-	append_words(words, "it is DOWN: %d of %d seats voted down, %d %s needed",
+	append_words(words, "it is DOWN: %d of %d %ss voted down, %d %s needed",
 		int_of(json_object_get(quorum, "counted"), "down"), int_of(quorum, "seats"),
-		int_of(quorum, "down"), PLURAL(int_of(quorum, "down"), "is", "are"));
+		e->noun, int_of(quorum, "down"), PLURAL(int_of(quorum, "down"), "is", "are"));
 	append_rounds(words, int_of(quorum, "rounds"));
 	append_down_voters(words, e->votes);
-	append_reason(words, e->reason);
+	append_reason(words, e);
 }
 
 static void why_regional(struct buf *words, const struct evidence *e)
@@ -149,13 +166,14 @@ static void why_regional(struct buf *words, const struct evidence *e)
 
 	int down = int_of(json_object_get(quorum, "counted"), "down");
 
-	append_words(words, "%d of %d seats kept voting down, ", down, int_of(quorum, "seats"));
+	append_words(
+		words, "%d of %d %ss kept voting down, ", down, int_of(quorum, "seats"), e->noun);
 	if (down < int_of(quorum, "down"))
 		append_words(words, "fewer than the %d that make it DOWN", int_of(quorum, "down"));
 	else
 		append_words(words, "but other checks did not confirm an outage");
 	append_down_voters(words, e->votes);
-	append_reason(words, e->reason);
+	append_reason(words, e);
 }
 
 static void why_undetermined(struct buf *words, const struct evidence *e)
@@ -163,9 +181,10 @@ static void why_undetermined(struct buf *words, const struct evidence *e)
 	const json_t *quorum = e->quorum, *counted = json_object_get(quorum, "counted");
 
 	append_words(words,
-		"the state was undetermined: of %d seats %d voted up (%d are needed), %d voted down (%d are needed), %d were silent",
-		int_of(quorum, "seats"), int_of(counted, "up") + int_of(counted, "warning"),
-		int_of(quorum, "up"), int_of(counted, "down"), int_of(quorum, "down"),
+		"the state was undetermined: of %d %ss %d voted up (%d are needed), %d voted down (%d are needed), %d were silent",
+		int_of(quorum, "seats"), e->noun,
+		int_of(counted, "up") + int_of(counted, "warning"), int_of(quorum, "up"),
+		int_of(counted, "down"), int_of(quorum, "down"),
 		int_of(counted, "absent") + int_of(counted, "split"));
 }
 
@@ -173,17 +192,18 @@ static void why_threshold(struct buf *words, const struct evidence *e)
 {
 	const json_t *quorum = e->quorum;
 
-	append_words(words, "%d or more of %d seats saw it cross its threshold",
-		int_of(quorum, "down"), int_of(quorum, "seats"));
-	append_reason(words, e->reason);
+	append_words(words, "%d or more of %d %ss saw it cross its threshold",
+		int_of(quorum, "down"), int_of(quorum, "seats"), e->noun);
+	append_reason(words, e);
 }
 
 /* For kinds that the reason text explains by itself. */
 static void why_from_reason(struct buf *words, const struct evidence *e)
 {
-	const char *text = e->reason->text;
-
-	append_words(words, "%s", text ? text : "no reason was recorded");
+	if (e->reason->text)
+		append_reason_text(words, e);
+	else
+		append_words(words, "no reason was recorded");
 }
 
 /* The budget, which follows the semicolon, would be out of date in a story. */
@@ -413,6 +433,21 @@ static void add_all_entries(
 	sort(s->entries);
 }
 
+/* Why the alert opened, with NOUN for its seats. */
+static json_t *sentence_of(struct evidence first, const char *noun)
+{
+	struct buf words;
+
+	first.noun = noun;
+	buf_init(&words, WORDS_MAX_BYTES);
+	append_words(&words, "It opened because ");
+	append_why(&words, &first);
+	append_words(&words, ".");
+	json_t *out = json_string(buf_text(&words));
+	buf_clear(&words);
+	return out;
+}
+
 json_t *alert_story(const json_t *document)
 {
 	json_t *kept = json_object_get(document, "opening");
@@ -423,13 +458,11 @@ json_t *alert_story(const json_t *document)
 	struct evidence first = first_evidence(&alert);
 	buf_init(&s.words, WORDS_MAX_BYTES);
 	add_all_entries(&s, &alert, &first);
-	append_words(&s.words, "It opened because ");
-	append_why(&s.words, &first);
-	append_words(&s.words, ".");
-	json_t *out = json_pack("{s:o, s:s, s:o, s:o, s:o, s:o?, s:o?}", "alert", head_of(document),
-		"sentence", buf_text(&s.words), "story", s.entries, "outlook", outlook_of(&first),
-		"opening", kept ? json_incref(kept) : evidence_json(document, alert.opened_wall_ms),
-		"latest",
+	json_t *out = json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o?, s:o?}", "alert",
+		head_of(document), "sentence", sentence_of(first, first.noun), "display",
+		sentence_of(first, seat_noun(first.votes, NOTIFICATION_ENGLISH)), "story",
+		s.entries, "outlook", outlook_of(&first), "opening",
+		kept ? json_incref(kept) : evidence_json(document, alert.opened_wall_ms), "latest",
 		alert.changed_wall_ms != UNSET ? evidence_json(document, alert.changed_wall_ms)
 					       : NULL,
 		"closing", json_block_load(&alert.recovery));

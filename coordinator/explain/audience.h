@@ -45,11 +45,12 @@ bool audience_has_details(const struct alert_reason *reason);
 /* The Japanese text of REASON, that of an alert, with every figure of the English one. The caller
  * frees it. NULL: there is none. */
 char *audience_reason_japanese(const json_t *reason);
-/* The same from the members of a reason, each of which may be NULL. */
-char *audience_reason_in_japanese(const char *code, const char *ja, const char *english);
+/* The same from the members of a reason, each of which may be NULL. NOUN: see facts_ja.h. */
+char *audience_reason_in_japanese(
+	const char *code, const char *ja, const char *english, const char *noun);
 /* The same for a message. It omits details that exist only in English, except for quotations and
  * addresses. */
-char *audience_reason_only_japanese(const struct alert_reason *reason);
+char *audience_reason_only_japanese(const struct alert_reason *reason, const char *noun);
 /* Puts the Japanese sentence of each reason in the place of its English one, at any depth. A new
  * reference. */
 json_t *audience_japanese(const json_t *document);

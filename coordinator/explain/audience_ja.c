@@ -59,7 +59,8 @@ static char *without_sentence(const char *code, const char *english)
  * other facts follow in parentheses: in Japanese if the form of the text is known, else in English
  * if it has figures or quoted names, unless the text has to be ONLY_JAPANESE.
  */
-static char *with_facts(const char *ja, const char *code, const char *english, bool only_japanese)
+static char *with_facts(
+	const char *ja, const char *code, const char *english, const char *noun, bool only_japanese)
 {
 	const char *end = english ? strstr(english, "': ") : NULL;
 
@@ -72,7 +73,7 @@ static char *with_facts(const char *ja, const char *code, const char *english, b
 	const char *rest = has_step ? end + 3 : english;
 	bool has_facts = strpbrk(rest, "0123456789\"") || strstr(rest, " '") ||
 			 (code && strncmp(code, "probe.", 6) == 0);
-	char *facts = only_japanese ? facts_only_japanese(rest) : facts_japanese(rest);
+	char *facts = only_japanese ? facts_only_japanese(rest, noun) : facts_japanese(rest, noun);
 
 	if (!facts && has_facts && !only_japanese)
 		facts = without_sentence(code, rest);
@@ -95,26 +96,27 @@ static const char *sentence_of(const char *code, const char *ja)
 	return ja;
 }
 
-char *audience_reason_in_japanese(const char *code, const char *ja, const char *english)
+char *audience_reason_in_japanese(
+	const char *code, const char *ja, const char *english, const char *noun)
 {
 	ja = sentence_of(code, ja);
-	return ja ? with_facts(ja, code, english, false) : NULL;
+	return ja ? with_facts(ja, code, english, noun, false) : NULL;
 }
 
-char *audience_reason_only_japanese(const struct alert_reason *reason)
+char *audience_reason_only_japanese(const struct alert_reason *reason, const char *noun)
 {
 	enum reason known = reason->code ? reason_find(reason->code) : REASON_COUNT;
 	const char *ja = known != REASON_COUNT ? reason_text_ja(known)
 					       : sentence_of(reason->code, reason->ja);
 	const char *details = audience_has_details(reason) ? reason->text : NULL;
 
-	return ja ? with_facts(ja, reason->code, details, true) : NULL;
+	return ja ? with_facts(ja, reason->code, details, noun, true) : NULL;
 }
 
 char *audience_reason_japanese(const json_t *reason)
 {
 	return audience_reason_in_japanese(member_text(reason, "code"), member_text(reason, "ja"),
-		member_text(reason, "text"));
+		member_text(reason, "text"), NULL);
 }
 
 /* Takes ownership of TEXT; NULL leaves the member as it is. */
@@ -205,11 +207,12 @@ static void translate_object(json_t *object)
 	if (json_object_get(object, "all_regions"))
 		change_words_set(object, NOTIFICATION_JAPANESE);
 	else if (member_text(object, "what") && member_text(object, "words"))
-		replace(object, "words", facts_japanese(member_text(object, "words")));
+		replace(object, "words", facts_japanese(member_text(object, "words"), NULL));
 	if (json_object_get(object, "stop"))
 		paths_set_stop(object, NOTIFICATION_JAPANESE);
 	if (json_object_get(object, "limit_us"))
-		replace(object, "words", facts_japanese(member_text_or_empty(object, "words")));
+		replace(object, "words",
+			facts_japanese(member_text_or_empty(object, "words"), NULL));
 	if (json_object_get(object, "text"))
 		replace(object, "text", audience_reason_japanese(object));
 	if (reason == REASON_OK)
@@ -217,7 +220,7 @@ static void translate_object(json_t *object)
 	else if (reason != REASON_COUNT)
 		replace(object, "detail",
 			with_facts(reason_text_ja(reason), code, member_text(object, "detail"),
-				false));
+				NULL, false));
 }
 
 void audience_translate_to_japanese(json_t *value)

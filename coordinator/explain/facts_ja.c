@@ -22,10 +22,12 @@
 struct form {
 	const char *format, *ja;
 	const char *code, *brief[NOTIFICATION_LANGUAGES];
+	const char *shown_code, *en, *one[NOTIFICATION_LANGUAGES];
 };
 
 // clang-format off
 #define SHORT(prefix, ...) .code = prefix, .brief = {__VA_ARGS__}
+#define SHOWN(prefix, ...) .shown_code = prefix, __VA_ARGS__
 #define ROW(...)           {.format = __VA_ARGS__},
 #define NAMED(name, ...)   ROW(__VA_ARGS__)
 static const struct form sentences[] = {SENTENCES(NAMED, ROW) {0}}, terms[] = {SENTENCE_TERMS(NAMED, ROW) {0}};
@@ -133,7 +135,7 @@ static char *spell_time(const char *text, enum notification_language language)
 	return mem_strdup(time_words_day(day, language, 0, t.month, t.day));
 }
 
-static char *translate(const struct form *forms, const char *english, int depth);
+static char *translate(const struct form *forms, const char *english, const char *noun, int depth);
 static char *normalize_japanese(char *text);
 
 static char *translate_term(const char *english, int depth)
@@ -143,7 +145,7 @@ static char *translate_term(const char *english, int depth)
 	for (enum reason reason = 0; !ja && reason < REASON_COUNT; reason++)
 		if (strcmp(english, reason_text_en(reason)) == 0)
 			ja = mem_strdup(reason_text_ja(reason));
-	return ja || depth == DEPTH_MAX ? ja : translate(terms, english, depth + 1);
+	return ja || depth == DEPTH_MAX ? ja : translate(terms, english, NULL, depth + 1);
 }
 
 /* MARK precedes the value's number in the form: '@' translates it, '#' spells out a time in
@@ -160,7 +162,7 @@ static bool add_term(struct buf *out, char mark, struct span value, int depth)
 	return added;
 }
 
-static char *fill(const char *ja, const struct span values[VALUES_MAX], int depth)
+static char *fill(const char *ja, const struct span values[VALUES_MAX], const char *noun, int depth)
 {
 	bool fits = true;
 	struct buf out;
@@ -173,27 +175,30 @@ static char *fill(const char *ja, const struct span values[VALUES_MAX], int dept
 		} else if (*ja == '$') {
 			struct span value = values[*++ja - '1'];
 			fits = buf_add(&out, value.at, value.n) == 0;
-		} else {
+		} else if (*ja == '{' && noun) {
+			fits = buf_add(&out, noun, strlen(noun)) == 0;
+			ja = strchr(ja, '}');
+		} else if (*ja != '{' && *ja != '}') {
 			fits = buf_add(&out, ja, 1) == 0;
 		}
 	}
 	return finish(&out, fits);
 }
 
-static char *translate(const struct form *forms, const char *english, int depth)
+static char *translate(const struct form *forms, const char *english, const char *noun, int depth)
 {
 	struct span values[VALUES_MAX] = {0};
 	char *ja = NULL;
 
 	for (; !ja && forms->format; forms++)
 		if (forms->ja && match(forms->format, english, true, values))
-			ja = fill(forms->ja, values, depth);
+			ja = fill(forms->ja, values, noun, depth);
 	return ja;
 }
 
-char *facts_japanese(const char *english)
+char *facts_japanese(const char *english, const char *noun)
 {
-	return translate(sentences, english, 0);
+	return translate(sentences, english, noun, 0);
 }
 
 char *facts_japanese_term(const char *english)
@@ -203,15 +208,21 @@ char *facts_japanese_term(const char *english)
 	return ja ? normalize_japanese(ja) : NULL;
 }
 
-char *facts_short(const struct alert_reason *reason, enum notification_language language)
+static bool has_prefix(const char *code, const char *prefix)
+{
+	return code && prefix && strncmp(code, prefix, strlen(prefix)) == 0;
+}
+
+char *facts_short(
+	const struct alert_reason *reason, const char *noun, enum notification_language language)
 {
 	struct span values[VALUES_MAX] = {0};
 
 	for (const struct form *f = sentences; f->format; f++) {
-		if (!f->code || strncmp(reason->code, f->code, strlen(f->code)) != 0 ||
+		if (!has_prefix(reason->code, f->code) ||
 			!match(f->format, reason->text, false, values))
 			continue;
-		char *text = fill(f->brief[language], values, 0);
+		char *text = fill(f->brief[language], values, noun, 0);
 		bool quoted = strcmp(f->brief[language], "$1") == 0;
 		if (text)
 			return language == NOTIFICATION_JAPANESE && !quoted
@@ -225,9 +236,41 @@ char *facts_reword(const char *english, const char *format, const char *const *f
 	enum notification_language language)
 {
 	struct span values[VALUES_MAX] = {0};
-	char *text = match(format, english, true, values) ? fill(forms[language], values, 0) : NULL;
+	char *text = match(format, english, true, values) ? fill(forms[language], values, NULL, 0)
+							  : NULL;
 
 	return text && language == NOTIFICATION_JAPANESE ? normalize_japanese(text) : text;
+}
+
+/* ---- sentences about seats */
+
+bool facts_may_mention_seats(const char *code)
+{
+	for (const struct form *f = sentences; f->format; f++)
+		if (has_prefix(code, f->shown_code))
+			return true;
+	return false;
+}
+
+char *facts_with_noun(const char *code, const char *english, const char *noun)
+{
+	struct span values[VALUES_MAX] = {0};
+
+	for (const struct form *f = sentences; english && noun && f->format; f++)
+		if (f->en && has_prefix(code, f->shown_code) &&
+			match(f->format, english, true, values))
+			return fill(f->en, values, noun, 0);
+	return NULL;
+}
+
+char *facts_of_one_seat(const char *code, const char *english, enum notification_language language)
+{
+	char *text = NULL;
+
+	for (const struct form *f = sentences; !text && english && f->format; f++)
+		if (f->one[language] && has_prefix(code, f->shown_code))
+			text = facts_reword(english, f->format, f->one, language);
+	return text;
 }
 
 /* ---- texts without English */
@@ -326,9 +369,9 @@ static char *pick_values(const char *english)
 	return finish(&out, out.size_bytes > 0);
 }
 
-char *facts_only_japanese(const char *english)
+char *facts_only_japanese(const char *english, const char *noun)
 {
-	char *ja = facts_japanese(english);
+	char *ja = facts_japanese(english, noun);
 
 	if (ja && !has_prose(ja))
 		return normalize_japanese(ja);

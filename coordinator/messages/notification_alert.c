@@ -6,7 +6,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/facts_ja.h"
-#include "coordinator/messages/seat_words.h"
+#include "coordinator/explain/seat_words.h"
 #include "coordinator/messages/short_reason.h"
 #include "coordinator/messages/one_seat.h"
 #include "coordinator/messages/cause.h"
@@ -98,11 +98,9 @@ char *notification_format_subject(const struct notification *n, bool leading)
 			      : mem_printf("%s of %s", name, owner);
 }
 
-/* Takes ownership of REASON, a text about the alert of N, and rewords its "seats" for human
- * readers. */
-static char *without_seats(const struct notification *n, char *reason)
+const char *notification_seat_noun(const struct notification *n, const struct alert *alert)
 {
-	return n->for_program ? reason : seat_words_reword(&n->event.alert, reason);
+	return n->for_program ? NULL : seat_noun_of_alert(alert, n->language);
 }
 
 char *notification_format_reason(const struct notification *n)
@@ -111,7 +109,8 @@ char *notification_format_reason(const struct notification *n)
 	if (count_silent(&n->event.alert, &silent, &all) && silent == all)
 		return mem_strdup(
 			is_japanese(n) ? "何も監視できていません" : "nothing is being monitored");
-	return without_seats(n, short_reason(&n->event.alert, n->language));
+	return short_reason(
+		&n->event.alert, notification_seat_noun(n, &n->event.alert), n->language);
 }
 
 /* A person who acted by link or phone is recorded as an English phrase, which needs translating.
@@ -137,7 +136,7 @@ char *notification_format_partial(const struct notification *n, const char *subj
 {
 	static const char *const plain[NOTIFICATION_LANGUAGES] = {
 		"failing some requests", "一部が失敗"};
-	char *figures = short_reason(&n->event.alert, n->language);
+	char *figures = short_reason(&n->event.alert, NULL, n->language);
 	char *words = mem_printf(!is_japanese(n)                         ? "%s is %s"
 				 : outage_facts_is_loss(&n->event.alert) ? "%sへのパケットは、%s"
 									 : "%sへのリクエストは、%s",
@@ -367,13 +366,15 @@ static void add_reason(struct notification *n, const struct alert *alert)
 		free(reworded);
 		return;
 	}
-	char *ja = is_japanese(n) ? audience_reason_only_japanese(&alert->reason) : NULL;
-	const char *text = ja ? ja : alert->reason.text;
-	char *shown = notification_is_about_job(alert) ? with_local_times(n, text)
-						       : without_seats(n, mem_strdup(text));
+	const char *noun = notification_seat_noun(n, alert);
+	char *worded = is_japanese(n)
+			       ? audience_reason_only_japanese(&alert->reason, noun)
+			       : facts_with_noun(alert->reason.code, alert->reason.text, noun);
+	const char *text = worded ? worded : alert->reason.text;
+	char *shown = notification_is_about_job(alert) ? with_local_times(n, text) : NULL;
 	notification_add_row(n, LABEL_REASON, shown ? shown : text);
 	free(shown);
-	free(ja);
+	free(worded);
 }
 
 /* The target of a job is its schedule: a cron expression, or a period such as 1m. */
@@ -656,7 +657,7 @@ static char *format_mail_subject(const struct notification *n, const struct aler
 	char *noun = notification_knows_expiry(alert)
 			     ? notification_expiry_noun(n, &alert->certificate)
 			     : mem_strdup(notification_words_of(alert)->noun[n->language]);
-	char *reason = without_seats(n, short_reason_constant(alert, n->language));
+	char *reason = short_reason_constant(alert, notification_seat_noun(n, alert), n->language);
 	char *text = mem_printf(ja ? "%s%s: %s%s%s（%s）" : "%s%s: %s%s%s (%s)",
 		subject_tag(n, alert), subject, noun,
 		!reason ? ""

@@ -75,7 +75,7 @@ static char *regional_error(const struct notification *n)
 		if (!error.text && text_same(member_text(vote, "reason"), error.code))
 			error.text = mem_strdup(member_text(vote, "detail"));
 	json_decref(votes);
-	char *text = is_japanese(n) ? audience_reason_only_japanese(&error)
+	char *text = is_japanese(n) ? audience_reason_only_japanese(&error, NULL)
 				    : mem_strdup(error.text ? error.text : reason_text_en(reason));
 
 	free(error.text);

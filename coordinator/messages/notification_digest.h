@@ -76,6 +76,8 @@ char *notification_format_event(const struct notification *n); /* "Reminder: ", 
 /* "shop of acme". LEADING: it begins the sentence about its state. */
 char *notification_format_subject(const struct notification *n, bool leading);
 char *notification_format_person(const struct notification *n, const char *by);
+/* The word for a seat in the texts of N about ALERT; see seat_noun_of_alert(). */
+const char *notification_seat_noun(const struct notification *n, const struct alert *alert);
 char *notification_format_reason(const struct notification *n); /* in a few words; may be NULL */
 char *notification_list_regions(const struct notification *n);  /* "tokyo, paris", or "" */
 /* "from 3 of 3 regions"; may be NULL */

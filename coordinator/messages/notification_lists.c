@@ -6,7 +6,6 @@
  */
 #include "coordinator/messages/notification_certificate.h"
 #include "coordinator/messages/notification_digest.h"
-#include "coordinator/messages/seat_words.h"
 #include "coordinator/messages/short_reason.h"
 
 #include "coordinator/messages/outage_facts.h"
@@ -71,10 +70,10 @@ void notification_put_expiry(
  * measurements. */
 static char *format_cause(const struct naming *g, const struct alert *alert, bool figures)
 {
-	char *reason = (figures ? short_reason : short_reason_shared)(alert, g->n->language);
+	char *reason =
+		figures ? short_reason(alert, notification_seat_noun(g->n, alert), g->n->language)
+			: short_reason_shared(alert, g->n->language);
 
-	if (!g->n->for_program)
-		reason = seat_words_reword(alert, reason);
 	if (!reason && alert->kind == ALERT_UNDETERMINED)
 		return mem_strdup(g->ja ? "投票するプローブが足りません" : "too few probes vote");
 	return reason;

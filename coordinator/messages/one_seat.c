@@ -12,20 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-// clang-format off
-/* The sentences of quorate/sentence.h that mention seats or votes, and can occur with one probe. */
-static const struct {
-	const char *format, *form[NOTIFICATION_LANGUAGES];
-} rewordings[] = {
-	{SAY_FAILURES ": %s" SAY_SEEN_FROM "%s", {"$1 of $2 checks failed in the last $3: $4", "直近@3のチェック$2回中$1回が失敗しました（@4）"}},
-	{SAY_VALUE_CHANGED, {"the value is $3 in place of $4", "値が$4から$3に変わりました"}},
-	{SAY_UNUSUAL, {"$1 ms, usually below $3 ms at this hour; above its limit for $6",
-		"応答時間は$1ミリ秒で、@6にわたりしきい値を超えています（この時間帯は通常$3ミリ秒未満）"}},
-	{SAY_PROBE_EXCLUDED, {"probe $1 ($2) is connected, but its results cannot be used: $3; run $4",
-		"プローブは接続中ですが、結果を使えません（$1、リージョン $2、@3。'quorate-probe doctor' で確認できます）"}},
-};
-// clang-format on
-
 static bool is_one_seat(const json_t *quorum)
 {
 	return value_int(quorum, "seats", 2) <= 1;
@@ -100,17 +86,12 @@ static char *format_silence(const struct alert *alert, enum notification_languag
 
 char *one_seat_reason(const struct alert *alert, enum notification_language language)
 {
-	char *text = NULL;
-
 	if (one_seat_is_silent(alert))
 		return format_silence(alert, language);
 	/* The alert of a probe does not say whether there are others. */
-	if (!alert->reason.text || (alert->kind != ALERT_PROBE && !one_seat_decides(alert)))
+	if (alert->kind != ALERT_PROBE && !one_seat_decides(alert))
 		return NULL;
-	for (size_t i = 0; !text && i < ARRAY_LEN(rewordings); i++)
-		text = facts_reword(
-			alert->reason.text, rewordings[i].format, rewordings[i].form, language);
-	return text;
+	return facts_of_one_seat(alert->reason.code, alert->reason.text, language);
 }
 
 void one_seat_copy(json_t *entry, const json_t *document)

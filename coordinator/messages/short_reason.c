@@ -17,9 +17,10 @@
 #define REASON_MAX_BYTES 120
 
 /* The details of REASON, truncated because they may quote a target's response of any length. */
-static char *format_figures(const struct alert_reason *reason, enum notification_language language)
+static char *format_figures(
+	const struct alert_reason *reason, const char *noun, enum notification_language language)
 {
-	char *text = audience_has_details(reason) ? facts_short(reason, language) : NULL;
+	char *text = audience_has_details(reason) ? facts_short(reason, noun, language) : NULL;
 
 	if (!text || strlen(text) <= REASON_MAX_BYTES)
 		return text;
@@ -83,14 +84,14 @@ char *short_reason_shared(const struct alert *alert, enum notification_language 
 				alert, &alert->reason, status_in(alert->reason.text), language);
 }
 
-char *short_reason(const struct alert *alert, enum notification_language language)
+char *short_reason(const struct alert *alert, const char *noun, enum notification_language language)
 {
 	if (one_seat_is_silent(alert))
 		return one_seat_reason(alert, language);
 	char *outage = format_current_outage(alert, language);
 	if (outage)
 		return outage;
-	char *figures = format_figures(&alert->reason, language);
+	char *figures = format_figures(&alert->reason, noun, language);
 	int status = status_in(alert->reason.text);
 
 	if (figures)
@@ -103,21 +104,22 @@ char *short_reason(const struct alert *alert, enum notification_language languag
 	return format_check_reason(alert, &alert->reason, status, language);
 }
 
-char *short_reason_constant(const struct alert *alert, enum notification_language language)
+char *short_reason_constant(
+	const struct alert *alert, const char *noun, enum notification_language language)
 {
 	/* These alerts are now about another failure or run, or count further changes, so their
 	 * first reason would mislead. */
 	if (alert->kind == ALERT_FLAPPING || notification_is_about_job(alert) ||
 		outage_facts_is_down_again(alert) || outage_facts_follows_ban(alert) ||
 		alert->kind == ALERT_UNDETERMINED)
-		return short_reason(alert, language);
+		return short_reason(alert, noun, language);
 	const struct alert_reason *first =
 		alert->opening.wall_ms != UNSET && alert->opening.kind == alert->kind
 			? &alert->opening.reason
 			: &alert->reason;
 	/* The texts about probes and objectives change without a record of the first one. */
 	char *figures = alert_traits(alert->kind)->subject == SUBJECT_MONITOR
-				? format_figures(first, language)
+				? format_figures(first, noun, language)
 				: NULL;
 
 	return figures ? figures

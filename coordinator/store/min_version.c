@@ -134,7 +134,8 @@ const struct stored_field stored_fields[] = {
 	{STORE_ALERT_KIND, "quorum.recheck_timed_out", SINCE_ANY},
 	{STORE_ALERT_KIND, "receivers.wakes_at", SINCE_ANY},
 	{STORE_ALERT_KIND, "receivers.woken", SINCE_ANY},
-	{STORE_ALERT_KIND, "receivers.person", SINCE_ANY}, /* these three are never stored */
+	{STORE_ALERT_KIND, "receivers.person", SINCE_ANY}, /* these four are never stored */
+	{STORE_ALERT_KIND, "reason.display", SINCE_ANY},
 	{STORE_ALERT_KIND, "receivers.title", SINCE_ANY},
 	{STORE_ALERT_KIND, "names", SINCE_ANY},
 	{STORE_ALERT_KIND, "quorum.failing_since", SINCE_ANY},

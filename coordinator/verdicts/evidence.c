@@ -56,9 +56,9 @@ static const char *fate_why(const struct probe *probe, const struct watch_voter 
 	case FATE_COUNTED:
 		return NULL;
 	case FATE_SAME_SEAT:
-		return "its seat is already counted";
+		return "another probe already counts for its location";
 	case FATE_OUTVOTED:
-		return "the other voters of its seat disagree";
+		return "the other probes of its location disagree";
 	case FATE_STALE:
 		return "too old";
 	case FATE_ABSENT:
@@ -69,9 +69,9 @@ static const char *fate_why(const struct probe *probe, const struct watch_voter 
 		if (probe && !probe->token_hash)
 			return "revoked";
 		if (voter->excluded == EXCLUDED_REPLACED)
-			return "quarantined, and another probe has its seat";
+			return "quarantined, and another probe votes instead";
 		if (voter->excluded == EXCLUDED_UNPROVEN)
-			return "its seat has never reached the target";
+			return "its location has never reached the target";
 		if (voter->excluded != EXCLUDED_NOT)
 			return exclusion_names[voter->excluded];
 		if (vote->present && vote->reason == REASON_INTERNAL_SELF_TEST)

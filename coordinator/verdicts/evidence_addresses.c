@@ -4,6 +4,7 @@
 #include "coordinator/verdicts/evidence_addresses.h"
 
 #include "proto/base/member.h"
+#include "quorate/sentence.h"
 #include "proto/base/utf8.h"
 
 #include <stdio.h>
@@ -60,7 +61,7 @@ void evidence_addresses_append_seat_count(
 {
 	int n = count_seats(votes);
 	size_t used = strlen(text);
-	int wanted = snprintf(text + used, text_size - used, ", %d of %d seats say so", n, seats);
+	int wanted = snprintf(text + used, text_size - used, SAY_SEAT_COUNT, n, seats);
 
 	if (n == 0 || (size_t)wanted >= text_size - used)
 		text[used] = '\0';

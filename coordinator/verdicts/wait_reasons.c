@@ -253,7 +253,7 @@ static void explain_shared_fault(
 		return;
 	reason->until_ms = dispute_since(wd->w) + SHARED_FAULT_WAIT_MS;
 	reason->words = mem_printf(
-		"the failing seats share one %s, and a seat outside it reaches the target: the down alert "
+		"the failing probes share one %s, and a probe outside it reaches the target: the down alert "
 		"opens if they still fail in %s",
 		shared_fault_now(wd->w, now_ms).place == SHARED_HOST ? "host" : "provider",
 		wait_text(reason->until_ms - now_ms, left));
@@ -280,7 +280,7 @@ static void explain_overruled_outage(
 	reason->until_ms = dispute_since(wd->w) + DISPUTE_MAX_MS;
 	reason->words =
 		mem_printf("other probes reached the target, so the down alert opens only if the "
-			   "seats still fail in %s",
+			   "failures continue for %s",
 			wait_text(reason->until_ms - now_ms, left));
 }
 
@@ -293,7 +293,7 @@ static void explain_dispute(struct watched_monitor *wd, int64_t now_ms, struct w
 		return;
 	reason->until_ms = dispute_since(wd->w) + wd->w->rule.dispute_ms;
 	reason->words = mem_printf(
-		"a seat still reaches the target, and a network path or a ban could cause the failures: the down "
+		"a probe still reaches the target, and a network path or a ban could cause the failures: the down "
 		"alert opens if new checks still fail in %s (quorum.dispute)",
 		wait_text(reason->until_ms - now_ms, left));
 }
@@ -307,7 +307,7 @@ static void explain_slowed_bursts(
 		return;
 	reason->until_ms = w->paced_at_ms + PACE_LASTS_MS;
 	reason->words = mem_printf("the target rejected simultaneous checks, so %s",
-		confirm_pace_allows_bursts(w) ? "the seats confirm a change one after the other"
+		confirm_pace_allows_bursts(w) ? "the probes confirm a change one after the other"
 					      : "only scheduled checks confirm a change");
 }
 
@@ -367,7 +367,7 @@ static void explain_intermittent(
 
 	if (!w->down && !w->slot[ALERT_REGIONAL].open && failure_share_explains(w, now_ms))
 		reason->words = mem_printf(
-			"no regional alert opens until a seat fails %d checks in a row: the failures come and go, "
+			"no regional alert opens until a probe fails %d checks in a row: the failures come and go, "
 			"and count towards a failures alert",
 			SHARE_STEADY_CHECKS);
 }

@@ -12,9 +12,12 @@
  *   .ja                    the facts in Japanese
  *   SHORT(code, en, ja)    a few words for an SMS, a call or a subject, if the reason's code
  *                          begins with CODE
+ *   SHOWN(code, …)         a sentence about seats, for people, if the code begins with CODE:
+ *     .en                  the whole of it
+ *     .one = {en, ja}      the whole of it if there is only one seat, and so no vote
  *
  * In these forms, $1 is the first value as it is, @1 its translation, and #1 a duration or a date
- * in English words.
+ * in English words. Programs get a word in braces as it is; people get "region" or "location".
  */
 #ifndef QUORATE_SENTENCE_H
 #define QUORATE_SENTENCE_H
@@ -48,6 +51,7 @@
 #define SAY_FAILURES     "%d of %d checks failed in the last %s"
 #define SAY_PACKETS      " of the packets were lost"
 #define SAY_REQUESTS     " of requests failed"
+#define SAY_SEAT_COUNT   ", %d of %d seats say so"
 #define SAY_SEEN_FROM    "; seen from "
 #define SAY_HTTP_STATUS  "HTTP status %ld"
 #define SAY_DISSENTS     "probe %s (%s) contradicts the quorum on %d of its %d monitors"
@@ -60,17 +64,22 @@
 	ROW(SAY_UNFOLLOWED "%s \"%s\"", .ja = "\"$3\"、応答はステータスコード $1 のリダイレクトで、追跡していません") \
 	ROW(SAY_UNFOLLOWED "%s", .ja = "応答はステータスコード $1 のリダイレクトで、追跡していません", \
 		SHORT("content.", "wrong content, redirect $1 not followed", "本文が不一致、リダイレクト$1は未追跡")) \
-	NAMED(NO_MAJORITY, "no single value has a majority of the %d seats: %s", .ja = "$1 リージョンの過半数を占める値がありません：$2", \
+	NAMED(NO_MAJORITY, "no single value has a majority of the %d seats: %s", .ja = "$1 {リージョン}の過半数を占める値がありません：$2", \
+		SHOWN("same.", .en = "no single value has a majority of the $1 {seat}s: $2"), \
 		SHORT("same.differs", "no value has a majority", "過半数を占める値がありません")) \
-	NAMED(SEATS_DIFFER, "%d of %d seats see %s; others: %s", .ja = "$2 リージョン中 $1 は $3、その他は $4", \
-		SHORT("same.differs", "$1 of $2 regions see $3", "$2リージョン中$1は$3")) \
-	NAMED(VALUE_CHANGED, "%d of %d seats see %s in place of %s", .ja = "$2 リージョン中 $1 で $4 から $3 に変更", \
+	NAMED(SEATS_DIFFER, "%d of %d seats see %s; others: %s", .ja = "$2 {リージョン}中 $1 は $3、その他は $4", \
+		SHOWN("same.", .en = "$1 of $2 {seat}s see $3; others: $4"), \
+		SHORT("same.differs", "$1 of $2 {region}s see $3", "$2{リージョン}中$1は$3")) \
+	NAMED(VALUE_CHANGED, "%d of %d seats see %s in place of %s", .ja = "$2 {リージョン}中 $1 で $4 から $3 に変更", \
+		SHOWN("same.", .en = "$1 of $2 {seat}s see $3 in place of $4", .one = {"the value is $3 in place of $4", "値が$4から$3に変わりました"}), \
 		SHORT("same.changed", "$3 in place of $4", "$4から$3に変更")) \
 	NAMED(ALTERNATES, "responses alternate between %s and the accepted value %s", .ja = "応答の値が $1 と承認済みの $2 の間で切り替わっています", \
 		SHORT("same.changed", "$1 alternates with $2", "$1と$2が交互に返ります")) \
-	NAMED(SEATS_AGREE, "%d of %d seats see %s", .ja = "$2 リージョン中 $1 は $3") \
+	NAMED(SEATS_AGREE, "%d of %d seats see %s", .ja = "$2 {リージョン}中 $1 は $3", \
+		SHOWN("same.", .en = "$1 of $2 {seat}s see $3", .one = {"the value is $3", "値は$3です"})) \
 	NAMED(ACCEPTED_VALUE, "the accepted value is %s", .ja = "承認済みの値は $1 です") \
-	NAMED(NO_VALUES, "no seat has a value to compare", .ja = "比較できる値がありません") \
+	NAMED(NO_VALUES, "no seat has a value to compare", .ja = "比較できる値がありません", \
+		SHOWN("same.", .en = "no {seat} has a value to compare", .one = {"there is no value to compare", "比較できる値がありません"})) \
 	NAMED(NO_VALUE_IN, "no value in %s: %s", .ja = "$1 では値を取得できません（$2）") \
 	NAMED(HAS_DIFFERED, "%s has differed for %s; an alert opens after %s", .ja = "$1 の値が @2前から異なります。@3続くとアラートが発生します") \
 	NAMED(VALUE_AWAITED, "the alert stays open, since %s has no value now", .ja = "$1 の値が不明なため、アラートは終了しません") \
@@ -80,7 +89,8 @@
 	NAMED(VALUE_ABSENT, "no response has the value: check the spelling of expect.same", \
 		.ja = "どのレスポンスにも値がありません。expect.same の綴りを確認してください") \
 	NAMED(FEW_SEATS, "with fewer than 3 seats, no majority can outvote a wrong one", \
-		.ja = "リージョンが 3 未満のため、誤った値を多数決で除外できません") \
+		.ja = "{リージョン}が 3 未満のため、誤った値を多数決で除外できません", \
+		SHOWN("same.", .en = "with fewer than 3 {seat}s, no majority can outvote a wrong one")) \
 	ROW(SAY_BODY SAY_LACKS " %s", .ja = "$2") \
 	ROW(SAY_BODY SAY_HAS " \"%s\"%s", .ja = "\"$2\"") \
 	NAMED(INSTEAD_OF, "%s is %.*s instead of %.*s", .ja = "$1 は $2、期待値は $3") \
@@ -139,8 +149,12 @@
 	ROW(SAY_DOWN_FROM " %s" SAY_ONE_HOST, .ja = "停止を検知したリージョンは $1 のみで、プローブは同じホストで動作", \
 		SHORT("", "only probes on one host fail", "失敗は同じホストのプローブのみ")) \
 	ROW(SAY_DOWN_FROM " %s", .ja = "停止を検知したリージョンは $1 のみ") \
+	ROW("%s" SAY_SEAT_COUNT, SHOWN("addresses.", .en = "$1, $2 of $3 {seat}s say so")) \
 	NAMED(UNUSUAL, "%s ms from %s, usually below %s ms at this hour; %d of %d seats have been above their limit for %s", \
-		.ja = "$2 から $1 ms、この時間帯は通常 $3 ms 未満。$5 リージョン中 $4 で @6にわたりしきい値を超過", \
+		.ja = "$2 から $1 ms、この時間帯は通常 $3 ms 未満。$5 {リージョン}中 $4 で @6にわたりしきい値を超過", \
+		SHOWN("slow.unusual", .en = "$1 ms from $2, usually below $3 ms at this hour; $4 of $5 {seat}s have been above their limit for $6", \
+			.one = {"$1 ms, usually below $3 ms at this hour; above its limit for $6", \
+				"応答時間は$1ミリ秒で、@6にわたりしきい値を超えています（この時間帯は通常$3ミリ秒未満）"}), \
 		SHORT("slow.unusual", "$1 ms, usually below $3 ms", "$1ミリ秒、通常は$3ミリ秒未満")) \
 	NAMED(UNUSUAL_VOTE, "%s ms, usually below %s ms at this hour", .ja = "$1 ms、この時間帯は通常 $2 ms 未満", \
 		SHORT("slow.unusual", "$1 ms, usually below $2 ms", "$1ミリ秒、通常は$2ミリ秒未満")) \
@@ -160,6 +174,7 @@
 	ROW("a fifth or more of the pings were lost from %d of %d regions", .ja = "$2 リージョン中 $1 で、ping の 2 割以上が損失", \
 		SHORT("quorum.failures", "packet loss from $1 of $2 regions", "$2リージョン中$1でパケット損失")) \
 	ROW(SAY_FAILURES ": %s" SAY_SEEN_FROM "%s", .ja = "直近 @3のチェック $2 回中 $1 回、@4、検知したリージョンは $5", \
+		SHOWN("quorum.failures", .one = {"$1 of $2 checks failed in the last $3: $4", "直近@3のチェック$2回中$1回が失敗しました（@4）"}), \
 		SHORT("quorum.failures", "$1 of $2 in the last #3, $4", "直近@3に$2回中$1回、@4")) \
 	ROW(SAY_FAILURES, .ja = "直近 @3のチェック $2 回中 $1 回", SHORT("quorum.failures", "$1 of $2 in the last #3", "直近@3に$2回中$1回")) \
 	NAMED(FLAPPED, "changed %d times between up and down in the last %s", .ja = "直近 @2に $1 回", \
@@ -173,15 +188,19 @@
 	ROW(SAY_DISSENTED, .ja = "$1、リージョン $2、現在は矛盾なし") \
 	ROW(SAY_DISSENTED SAY_QUARANTINED "%s", .ja = "$1、リージョン $2、現在は矛盾なし。投票から除外されています") \
 	NAMED(PROBE_EXCLUDED, "probe %s (%s) is connected, but its results are not votes: %s; run %s", \
-		.ja = "$1、リージョン $2、@3。'quorate-probe doctor' で確認できます", SHORT("probe.excluded", "$3", "@3")) \
+		.ja = "$1、リージョン $2、@3。'quorate-probe doctor' で確認できます", SHORT("probe.excluded", "$3", "@3"), \
+		SHOWN("probe.excluded", .one = {"probe $1 ($2) is connected, but its results cannot be used: $3; run $4", \
+			"プローブは接続中ですが、結果を使えません（$1、リージョン $2、@3。'quorate-probe doctor' で確認できます）"})) \
 	ROW(SAY_TWINS "%s", \
 		.ja = "$1、リージョン $2。'quorate probe token $1' で新しいトークンを発行できます") \
 	NAMED(UNPROVEN_ONE, "%d monitor is judged without the seats that cannot reach the target (%s); set %s", \
 		.ja = "$1 件（$2）、モニターの 'regions' かプローブの 'allow' を設定するか、対象のファイアウォールでプローブを許可してください", \
-		SHORT("probe.unproven", "$2 has fewer seats", "$2の投票数が減っています")) \
+		SHOWN("probe.unproven", .en = "$1 monitor is judged without the {seat}s that cannot reach the target ($2); set $3"), \
+		SHORT("probe.unproven", "$2 has fewer {seat}s", "$2の{投票数}が減っています")) \
 	NAMED(UNPROVEN, "%d monitors are judged without the seats that cannot reach the target (%s); set %s", \
 		.ja = "$1 件（$2）、モニターの 'regions' かプローブの 'allow' を設定するか、対象のファイアウォールでプローブを許可してください", \
-		SHORT("probe.unproven", "$1 monitors have fewer seats ($2)", "モニター$1件（$2）の投票数が減っています")) \
+		SHOWN("probe.unproven", .en = "$1 monitors are judged without the {seat}s that cannot reach the target ($2); set $3"), \
+		SHORT("probe.unproven", "$1 monitors have fewer {seat}s ($2)", "モニター$1件（$2）の{投票数}が減っています")) \
 	NAMED(MASS_SILENCE, "%d of %d probes fell silent at once: %s. Nobody knows how the monitors are", .ja = "$2 台中 $1 台、@3。モニターの状態は不明です") \
 	/* Former wordings, which old probes send and stored alerts have */ \
 	ROW("no answer from %s", .ja = "$1") \

@@ -142,7 +142,10 @@ def test_agreement_stale_cache(lab):
     wait_for(lambda: "restless" in findings(c, random), "a value that changes too often", 30)
     for command in (("explain", "stale"), ("explain", alert["case"]), ("alert", "show", alert["case"])):
         out = lab.cli(c, *command).stdout
-        check(sentence in " ".join(out.split()) and 'sees "41"' in out, f"quorate {' '.join(command)}: {out}")
+        wanted = sentence.replace("seats", "regions") if command[0] == "alert" else sentence
+        check(wanted in " ".join(out.split()) and 'sees "41"' in out, f"quorate {' '.join(command)}: {out}")
+    out = lab.cli(c, "alert", "follow", "--after", "0", "--count", "1").stdout
+    check(sentence.replace("seats", "regions") in out, f"quorate alert follow: {out}")
     equal(findings(c, stale, "?lang=ja&audience=customer")["values"], f'3 リージョン中 2 は "42"、その他は "41" ({TOKYO})', "in Japanese")
     hashes = re.findall(r'^quorate_seen_hash{monitor="stale".* (\d+)$', c.api.get("/metrics").body.decode(), re.M)
     equal(sorted(map(int, hashes)), sorted(int(hashlib.sha256(v).hexdigest()[:8], 16) for v in (b"41", b"42", b"42")), "the metrics")

@@ -36,7 +36,7 @@ def test_shared_fault(lab: Lab) -> None:
     hosts["frankfurt"].firewall(BROKEN)
     wait_for(lambda: "bigcloud" in sent(chat), "the message that names the provider", 60)
     wait_for(waits, "explain to name the wait")
-    check("the failing seats share one provider" in " ".join(lab.cli(c, "explain", "shop").stdout.split()), "what explain says")
+    check("the failing probes share one provider" in " ".join(lab.cli(c, "explain", "shop").stdout.split()), "what explain says")
     c.stop()
     c.start()
     wait_for(waits, "the wait after a restart", 120)

@@ -212,7 +212,7 @@ static void test_japanese_does_not_repeat_the_english_sentence(void **state UNUS
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
-		char *text = audience_reason_in_japanese(table[i][0], "文", table[i][1]);
+		char *text = audience_reason_in_japanese(table[i][0], "文", table[i][1], NULL);
 		assert_string_equal(text, table[i][2]);
 		free(text);
 	}

@@ -533,7 +533,7 @@ static void a_flapping_monitor_that_is_down_says_why(void **state UNUSED)
 	struct alert alert;
 
 	(void)alert_decode(document, &alert);
-	char *reason = short_reason(&alert, NOTIFICATION_ENGLISH);
+	char *reason = short_reason(&alert, NULL, NOTIFICATION_ENGLISH);
 	assert_string_equal(reason, "status 503");
 	free(reason);
 	alert_clear(&alert);

@@ -515,7 +515,7 @@ static void test_replaced_after_five_minutes(void **state)
 	const json_t *last = json_array_get(votes, SEATS);
 	assert_string_equal(json_string_value(json_object_get(last, "fate")), "excluded");
 	assert_string_equal(json_string_value(json_object_get(last, "why")),
-		"quarantined, and another probe has its seat");
+		"quarantined, and another probe votes instead");
 	json_array_foreach (lines, i, line)
 		assert_string_equal(json_string_value(json_object_get(line, "words")),
 			"probe-0 (region-0) contradicts the quorum: its votes do not count until "

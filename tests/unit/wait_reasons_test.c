@@ -210,7 +210,7 @@ static const struct {
 	{up_without_quorum, "undetermined_after", NOW + 90000,
 		"it has had too few votes to confirm an outage for 30 s: an alert opens if that persists, in 90 s"},
 	{intermittent, "intermittent", 0,
-		"no regional alert opens until a seat fails 4 checks in a row: the failures come and go, "
+		"no regional alert opens until a probe fails 4 checks in a row: the failures come and go, "
 		"and count towards a failures alert"},
 	{regional_told, "told_by_probes", 0,
 		"no separate regional alert opens: the alerts about the probes that see it down "

@@ -104,6 +104,7 @@ OBJECT(compared) = {
 OBJECT(agreement_finding) = {
 	{"what", "text", "For programs: values, absent, waiting, silent, restless, no_value, accepted or few_seats."},
 	{"words", "text", NULL},
+	{"display?", "text", "What to show to people instead, as in the reason of an alert."},
 	END};
 OBJECT(agreement) = {
 	{"agreed?", "compared|null", "The value of more than half of all seats."},
@@ -132,6 +133,7 @@ OBJECT(observed) = {
 OBJECT(cause) = {
 	{"code", "text", "For programs, such as tcp.refused."},
 	{"text?", "text", "What was observed."},
+	{"display?", "text", "What to show to people instead of text, if that mentions seats. It says regions or locations, and omits the vote of a single seat."},
 	{"class?", "reason_class", "Absent when the reason is not that of a check."},
 	{"ja?", "text", "The same in Japanese."},
 	{"unconfirmed?", "boolean", "Present if only one seat has ever seen the certificate, if the failing seats of a regional alert shared a provider or a host, if the missing report of a job is excused, or if a failures alert has opened without expect.failures. Such an alert wakes nobody."},
@@ -374,6 +376,7 @@ OBJECT(moment) = {{"at", "time", NULL}, {"words", "text", NULL}, END};
 OBJECT(story) = {
 	{"alert", "alert_head", NULL},
 	{"sentence", "text", "Why it opened."},
+	{"display", "text", "The same with regions or locations for seats."},
 	{"story", "[moment]", NULL},
 	{"opening", "object&evidence", NULL},
 	{"latest", "evidence|null", "null: it has not changed."},

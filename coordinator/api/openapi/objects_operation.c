@@ -283,7 +283,8 @@ OBJECT(overview_alert) = {
 	{"objective_title?", "text", NULL}, {"muted_until?", "time", NULL}, {"partial_outage?", "boolean", "It reports a partial outage."},
 	{"cause?", "overview_cause", "Of the outage of its monitor, or of all present outages of its SLO."},
 	{"holds_back?", "[text]", "Dependent monitors whose alerts are suppressed: their names, the first 50."},
-	{"text", "text|null", "The reason."}, {"ja", "text|null", "The same in Japanese."}, END};
+	{"text", "text|null", "The reason."}, {"display?", "text", "What to show to people instead, as in the reason of an alert."},
+	{"ja", "text|null", "The same in Japanese."}, END};
 OBJECT(overview_vote) = {
 	{"probe", "text", NULL}, {"region", "text", NULL}, {"verdict", "verdict|null", NULL}, {"fate", "fate", NULL}, {"detail?", "text|null", NULL},
 	{"ja?", "text", "The detail of a failure or a warning in Japanese."}, {"why?", "text|null", NULL}, {"at", "time|null", NULL}, END};

@@ -14,6 +14,8 @@
 
 #include "coordinator/alerts/shown_cause.h"
 #include "coordinator/explain/audience.h"
+#include "coordinator/explain/facts_ja.h"
+#include "coordinator/explain/seat_words.h"
 #include "coordinator/registry/customer_routes.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
@@ -115,8 +117,14 @@ static json_t *alert_json(const json_t *alert)
 		put_text(out, "objective", objective, "name");
 	if (json_is_object(probe))
 		put_text(out, "probe", probe, "name");
-	char *ja = audience_reason_japanese(reason);
+	char *display = seat_words_reason(alert, NOTIFICATION_ENGLISH),
+	     *ja = seat_words_reason(alert, NOTIFICATION_JAPANESE);
+	if (display)
+		json_object_set_new(out, "display", json_string(display));
+	if (!ja)
+		ja = audience_reason_japanese(reason);
 	json_object_set_new(out, "ja", ja ? json_string(ja) : json_null());
+	free(display);
 	free(ja);
 	return out;
 }
@@ -126,8 +134,10 @@ static json_t *shown(const char *scope, struct alert alert)
 {
 	if (!registry_owns(scope, alert.organization))
 		return NULL;
-	alert.observed = alert.quorum = alert.votes = alert.labels = alert.paths = alert.receivers =
-		alert.regions = alert.opening.votes = (struct json_block){0};
+	alert.observed = alert.labels = alert.paths = alert.receivers = alert.regions =
+		alert.opening.votes = (struct json_block){0};
+	if (!facts_may_mention_seats(alert.reason.code))
+		alert.quorum = alert.votes = (struct json_block){0};
 	json_t *whole = alert_encode(&alert);
 	if (!scope)
 		return whole;

@@ -95,7 +95,7 @@ char *paging_title(const struct notification *n, enum page_action action)
 	bool is_partial = alert->kind == ALERT_FAILURES;
 	/* The reason would contradict the headline of a recovery. */
 	bool is_failure = action == PAGE_TRIGGER && n->event.topic == TOPIC_ALERT;
-	char *reason = count > 1 || is_blind ? short_reason(alert, n->language)
+	char *reason = count > 1 || is_blind ? short_reason(alert, NULL, n->language)
 		       : is_failure          ? notification_format_reason(n)
 					     : NULL;
 	const char *host = n->for_customer ? "" : value_text(n->event.incident, "host", ""),

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 import { t } from './i18n.js';
-import { withNoun } from './one_seat/one_seat.js';
 /** @import { Agreement as Findings } from './types' */
 
 /** The coordinator's sentences about the values of expect.same. @param {{ of?: Findings }} props */
@@ -10,7 +9,7 @@ export const Agreement = ({ of }) =>
       <h2 id="agreement">{t('agreement')}</h2>
       {of.findings.map((f) => (
         <p key={f.words}>
-          <bdi>{withNoun(f.words)}</bdi>
+          <bdi>{f.display ?? f.words}</bdi>
         </p>
       ))}
     </section>

@@ -3,7 +3,6 @@
 import { computed } from '@preact/signals';
 import { BellOff, SearchX } from 'lucide';
 import { useState } from 'preact/hooks';
-import { nounOf } from './alert/unit.js';
 import { useAnswer } from './answer.js';
 import { get } from './api.js';
 import { AlertTable, isOpen, reasonText, severityRank, severityState } from './home/alert_table.jsx';
@@ -29,7 +28,7 @@ const seatsOfAlert = (a) => (typeof a.monitor === 'string' ? seatsOf(a.monitor) 
 /** @param {Alert | AlertHead} a */
 export const kindOf = (a) => (has(`k_${a.kind}`) ? t(`k_${a.kind}`, { seats: seatsOfAlert(a) }) : a.kind);
 /** In the language that the API was asked for. @param {Alert} a */
-export const reasonOf = (a) => plainReason(a, a.reason?.text ?? '', { seats: a.quorum?.seats, votes: a.votes, noun: nounOf(a.votes) });
+export const reasonOf = (a) => plainReason(a, a.reason?.display ?? a.reason?.text ?? '', { seats: a.quorum?.seats, votes: a.votes });
 /** The badge of an open alert. A regional one has the name that its monitor's state has. @param {Alert | AlertHead} a */
 export const badgeOf = (a) => t(a.kind === 'regional' && a.severity === 'warning' ? 'regional' : a.severity);
 export const signOf = severityState;

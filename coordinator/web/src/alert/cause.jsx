@@ -4,8 +4,6 @@ import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get } from '../api.js';
 import { number, t } from '../i18n.js';
-import { withNoun } from '../one_seat/one_seat.js';
-import { nounOf } from './unit.js';
 /** @import { Timed, Whole } from './types' */
 
 /** A URL ends before white space, Japanese text, and the punctuation that follows it. */
@@ -57,8 +55,7 @@ export function SlowPhase({ a }) {
 function Sentence({ id }) {
   const { value, error } = useAnswer(() => get(`/alerts/${id}/explain`), [id]);
   if (!value) return <p class="quiet">{error || t('loading')}</p>;
-  const noun = nounOf(value.opening?.votes);
-  return <p lang="en">{withNoun(value.sentence, noun).replace('. All seats were', `. All ${noun}s were`)}</p>;
+  return <p lang="en">{value.display}</p>;
 }
 
 /** How the quorum decided; it is requested when somebody opens it. @param {{ id: string }} props */

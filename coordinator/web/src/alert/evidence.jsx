@@ -10,7 +10,6 @@ import { Badge } from '../ui/badge.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { Decision } from './cause.jsx';
 import { Paths } from './paths.jsx';
-import { withUnit } from './unit.js';
 /** @import { Alert, Vote } from '../types' */
 
 /** Votes that differ only in their probe and their response time are one group. @param {Vote[]} votes */
@@ -24,8 +23,8 @@ function alike(votes) {
   return [...groups.values()];
 }
 
-/** @param {{ votes: Vote[], all: Vote[] }} props */
-function Witnesses({ votes, all }) {
+/** @param {{ votes: Vote[] }} props */
+function Witnesses({ votes }) {
   const [v] = votes,
     times = votes.map(responseMs).filter((ms) => ms !== undefined),
     range = [...new Set([Math.min(...times), Math.max(...times)])].join('–');
@@ -40,7 +39,7 @@ function Witnesses({ votes, all }) {
         <Badge state={says(v)} />
       </td>
       <td>
-        <bdi>{sawWords(v) ?? withUnit(v.why ?? '', all)}</bdi>
+        <bdi>{sawWords(v) ?? v.why}</bdi>
         <small class="mono">{[v.address, times.length > 0 && `${range} ms`].filter(Boolean).join(' · ')}</small>
         <Opinion vote={v} />
       </td>
@@ -59,7 +58,7 @@ export function Evidence({ a }) {
         <table class="evidence">
           <tbody>
             {alike(votes).map((group) => (
-              <Witnesses key={group[0].probe} votes={group} all={votes} />
+              <Witnesses key={group[0].probe} votes={group} />
             ))}
           </tbody>
         </table>

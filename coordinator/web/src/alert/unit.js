@@ -5,11 +5,8 @@ import { t } from '../i18n.js';
 /** @typedef {{ seat?: number, region?: string | null }[]} Votes */
 
 /** Votes that do not name their seats count as regions. @param {Votes} [votes] */
-export const nounOf = (votes = []) =>
+const nounOf = (votes = []) =>
   votes.every((a) => a.seat === undefined || votes.every((b) => (a.seat === b.seat) === (a.region === b.region))) ? 'region' : 'location';
 
 /** The value `unit` of a text. @param {Votes} [votes] */
 export const unitOf = (votes) => t(`unit_${nounOf(votes)}`);
-
-/** WORDS are the coordinator's own, in English. @param {string} words @param {Votes} [votes] */
-export const withUnit = (words, votes) => words.replace(/(?<= )seat(?=s?([ ,:]|$))/g, nounOf(votes));

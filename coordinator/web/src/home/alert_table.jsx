@@ -46,7 +46,8 @@ export const severityRank = (a) => SEVERITIES.indexOf(a.severity);
 /** @param {AlertHead | Alert} a */
 export const severityState = (a) => (a.severity === 'critical' ? 'down' : a.severity === 'unknown' ? 'undetermined' : 'degraded');
 /** @param {AlertHead} a */
-export const reasonText = (a) => plainReason(a, (lang.value === 'ja' && a.ja) || a.text || '', votes.value.get(a.monitor ?? ''));
+export const reasonText = (a) =>
+  plainReason(a, (lang.value === 'ja' && a.ja) || a.display || a.text || '', votes.value.get(a.monitor ?? ''));
 
 /** Whether only the customer has acknowledged A, and the reader is its provider. @param {AlertHead | Alert} a */
 export const isSeen = (a) => a.state === 'acknowledged' && Boolean(a.seen_by_customer);

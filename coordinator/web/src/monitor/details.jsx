@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The panels at the end of a monitor's page: its evidence, past alerts, recipients and settings.
 import { Runbook } from '../alert/cause.jsx';
-import { nounOf, unitOf, withUnit } from '../alert/unit.js';
+import { unitOf } from '../alert/unit.js';
 import { kindOf, lastedOf, signOf } from '../alerts.jsx';
 import { useAnswer } from '../answer.js';
 import { get } from '../api.js';
@@ -17,7 +17,6 @@ import { Panel } from '../ui/panel.jsx';
 import { CertificateChain, FailedRequests, Redirects, Steps } from './chains.jsx';
 import { Measures, measuresOf } from './measures.jsx';
 import { RecipientList } from './recipient_list.jsx';
-import { withNoun, withoutSeats } from '../one_seat/one_seat.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Alert, Explanation, Monitor, Result } from '../types' */
 
@@ -37,13 +36,11 @@ function Outlook({ e }) {
   const lines = [
     ...((isVote && e.outlook) || []).map((o) => [
       o.to,
-      has(`turn_${o.to}`) ? t(`turn_${o.to}`, { n: o.seats, unit: unitOf(e.votes) }) : withUnit(o.words, e.votes),
+      has(`turn_${o.to}`) ? t(`turn_${o.to}`, { n: o.seats, unit: unitOf(e.votes) }) : o.words,
     ]),
     ...(silence ? [['undetermined', t('news', { time: duration(Date.parse(silence.at) - now.value) })]] : []),
     ...(e.unusual ?? []).map((u) => ['degraded', u.words]),
-    ...(e.holding ?? []).flatMap((h) =>
-      isVote || !VOTE_HOLDS.includes(h.why) ? [['pending', withTimes(withUnit(h.words, e.votes))]] : [],
-    ),
+    ...(e.holding ?? []).flatMap((h) => (isVote || !VOTE_HOLDS.includes(h.why) ? [['pending', withTimes(h.words)]] : [])),
   ];
   if (lines.length === 0) return null;
   return (
@@ -158,7 +155,7 @@ export function Details({ m, e, results, memo }) {
             .filter((f) => !hasOneSeat.value || f.what !== 'few_seats')
             .map((f) => (
               <p key={f.words}>
-                <bdi>{hasOneSeat.value ? withoutSeats(f.words) : withNoun(f.words, nounOf(e.votes))}</bdi>
+                <bdi>{f.display ?? f.words}</bdi>
               </p>
             ))}
         </Panel>

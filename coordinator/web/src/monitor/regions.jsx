@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 // One row for each region: response time above, verdicts below, all on one axis of time that can be looked back on.
-import { withUnit } from '../alert/unit.js';
 import { Problem } from '../forms/form.jsx';
 import { hasTime, milliseconds, responseMs } from '../history.js';
 import { clock, duration, t } from '../i18n.js';
@@ -83,8 +82,7 @@ function Said({ r, vote }) {
     seen = verdict === 'absent' ? undefined : (vote ?? r),
     ms = responseMs(seen);
   const silence = vote?.at ? t('silent', { time: duration(now.value - Date.parse(vote.at)) }) : t('no_vote');
-  const excluded =
-    vote?.fate === 'excluded' && (refuses(vote) ? (vote.detail ?? vote.why) : t('vote_excluded', { why: withUnit(vote.why ?? '–') }));
+  const excluded = vote?.fate === 'excluded' && (refuses(vote) ? (vote.detail ?? vote.why) : t('vote_excluded', { why: vote.why ?? '–' }));
   return (
     <>
       <td>
