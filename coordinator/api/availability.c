@@ -441,8 +441,8 @@ static bool look(void *arg)
 {
 	struct availability_report *p = arg;
 	struct listing *l = &p->listing;
-	const struct registered *found =
-		registry_next_monitor(l->r->coordinator->registry, &l->last);
+	const struct registered *found = registry_next_monitor_in(l->r->coordinator->registry,
+		p->organization ? p->organization : caller_scope(l->r), &l->last);
 	int64_t from_s, to_s;
 
 	api_still_working(l->r);

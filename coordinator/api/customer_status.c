@@ -46,7 +46,8 @@ static bool count_next(void *arg)
 {
 	struct customer_status *s = arg;
 	struct coordinator *c = s->r->coordinator;
-	const struct registered *entry = registry_next_monitor(c->registry, &s->last);
+	const struct registered *entry =
+		registry_next_monitor_in(c->registry, caller_scope(s->r), &s->last);
 	int64_t since_wall_ms;
 
 	if (!entry) {

@@ -200,7 +200,8 @@ static bool list_next(struct listing *base)
 {
 	struct monitor_listing *l = (struct monitor_listing *)base;
 	struct coordinator *c = base->r->coordinator;
-	const struct registered *m = registry_next_monitor(c->registry, &base->last);
+	const struct registered *m = registry_next_monitor_in(
+		c->registry, l->organization ? l->organization : base->scope, &base->last);
 
 	if (!m)
 		return false;

@@ -166,8 +166,8 @@ static void finish(struct organization_listing *l)
 static bool count_next(struct listing *base)
 {
 	struct organization_listing *l = (struct organization_listing *)base;
-	const struct registered *m =
-		registry_next_monitor(base->r->coordinator->registry, &base->last);
+	const struct registered *m = registry_next_monitor_in(
+		base->r->coordinator->registry, l->only ? l->only : base->scope, &base->last);
 
 	if (!m || l->removed) {
 		finish(l);

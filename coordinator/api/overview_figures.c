@@ -141,7 +141,7 @@ static const struct registered *advance(struct figures *f, bool *end)
 		*end = f->next_id == f->n_ids;
 		entry = *end ? NULL : registry_monitor(registry, &f->ids[f->next_id++]);
 	} else {
-		entry = registry_next_monitor(registry, &l->last);
+		entry = registry_next_monitor_in(registry, l->scope, &l->last);
 		*end = !entry;
 	}
 	if (!entry)

@@ -193,14 +193,15 @@ static bool count_next(void *arg)
 {
 	struct reach *reach = arg;
 	struct registry *registry = reach->r->coordinator->registry;
-	const struct registered *entry = registry_next_monitor(registry, &reach->last);
+	const struct registered *entry =
+		registry_next_monitor_in(registry, caller_scope(reach->r), &reach->last);
 
 	if (!entry) {
 		finish(reach);
 		return false;
 	}
 	for (int i = 0; entry && i < STRIDE;
-		i++, entry = registry_follow_monitor(registry, entry)) {
+		i++, entry = registry_follow_monitor_in(registry, caller_scope(reach->r), entry)) {
 		reach->last = entry->m.id;
 		if (registry_is_checked(entry) &&
 			registry_sees(caller_scope(reach->r), entry->m.organization))

@@ -167,13 +167,13 @@ bool choices_step(struct choices *c)
 		q->kind->propose(c, q);
 		return false;
 	}
-	const struct registered *entry =
-		registry_next_monitor(q->registry, id_is_zero(&c->last) ? NULL : &c->last);
+	const char *scope = q->organization ? q->organization : q->scope;
+	const struct registered *entry = registry_next_monitor_in(q->registry, scope, &c->last);
 
 	if (!entry)
 		return false;
 	c->last = entry->m.id;
-	if (registry_sees(q->organization ? q->organization : q->scope, entry->m.organization))
+	if (registry_sees(scope, entry->m.organization))
 		q->kind->propose_of(c, q, &entry->m);
 	return true;
 }

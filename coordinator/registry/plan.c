@@ -364,7 +364,8 @@ void registry_plan_from(struct planning *g, const struct plan_source *source)
 /* Examines one registered monitor. Returns false after the last one. */
 static bool prune_one(struct planning *g, struct problems *p)
 {
-	const struct registered *entry = registry_next_monitor(g->r, &g->pruning.after);
+	const struct registered *entry =
+		registry_next_monitor_in(g->r, g->source.scope, &g->pruning.after);
 	char id[ID_TEXT_SIZE];
 
 	if (!entry) {

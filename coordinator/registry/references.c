@@ -91,7 +91,8 @@ void references_add(struct registry *r, struct registered *entry)
 	struct indexing from = {r, entry};
 	const struct monitor *m = &entry->m;
 
-	add(&from, REFERENT_ORGANIZATION, m->organization);
+	if (!entry->references)
+		add(&from, REFERENT_ORGANIZATION, m->organization);
 	for (size_t i = 0; i < m->regions.n; i++)
 		add(&from, REFERENT_REGION, m->regions.item[i]);
 	for (size_t i = 0; i < m->parents.n; i++)
@@ -105,11 +106,21 @@ void references_add(struct registry *r, struct registered *entry)
 	monitor_each_credential(m, "", add_secret, &from);
 }
 
-void references_remove(struct registry *r, struct registered *entry)
+/* The reference to the organization is added first, so it is the last of the siblings. */
+const struct reference *references_to_organization(const struct registered *entry)
+{
+	const struct reference *reference = entry->references;
+
+	while (reference->sibling)
+		reference = reference->sibling;
+	return reference;
+}
+
+void references_remove(struct registry *r, struct registered *entry, bool keeps_organization)
 {
 	struct reference *reference;
 
-	while ((reference = entry->references)) {
+	while ((reference = entry->references) && (reference->sibling || !keeps_organization)) {
 		struct referred *to = reference->to;
 
 		entry->references = reference->sibling;

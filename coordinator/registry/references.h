@@ -31,9 +31,12 @@ struct reference {
  */
 const struct reference *references_first(struct registry *r, enum referent kind, const char *name);
 size_t references_count(struct registry *r, enum referent kind, const char *name);
+/* The place of ENTRY among the monitors of its organization, which an edit does not change. */
+const struct reference *references_to_organization(const struct registered *entry);
 
-/* For the registry, when it gains or loses a monitor. */
+/* For the registry, when it gains or loses a monitor. An edit is a removal that KEEPS_ORGANIZATION,
+ * followed by an addition. */
 void references_add(struct registry *r, struct registered *entry);
-void references_remove(struct registry *r, struct registered *entry);
+void references_remove(struct registry *r, struct registered *entry, bool keeps_organization);
 
 #endif

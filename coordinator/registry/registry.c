@@ -46,11 +46,11 @@ static void index_monitor(struct registry *r, struct registered *entry)
 	registry_index_monitor(r, entry);
 }
 
-static void unindex_monitor(struct registry *r, struct registered *entry)
+static void unindex_monitor(struct registry *r, struct registered *entry, bool keeps_organization)
 {
 	check_rates_change(&r->loads, &entry->m, -1);
 	uses_change(&r->uses, &entry->m, -1);
-	references_remove(r, entry);
+	references_remove(r, entry, keeps_organization);
 	json_object_clear(r->reports);
 	registry_unindex_monitor(r, entry);
 }
@@ -77,7 +77,7 @@ struct registered *registry_insert_monitor(struct registry *r, struct monitor *t
 	if (entry) {
 		if (take->revision != entry->m.revision)
 			record_edit(entry, take);
-		unindex_monitor(r, entry);
+		unindex_monitor(r, entry, strcmp(entry->m.organization, take->organization) == 0);
 		options_release(r, &entry->m);
 		monitor_clear(&entry->m);
 		entry->m = *take;
@@ -106,7 +106,7 @@ void registry_forget_monitor(struct registry *r, struct registered *entry)
 	pauses_clear(r, entry);
 	tenures_clear(r, entry);
 	HASH_DELETE(hh, r->monitors, entry);
-	unindex_monitor(r, entry);
+	unindex_monitor(r, entry, false);
 	options_release(r, &entry->m);
 	monitor_clear(&entry->m);
 	free(entry->edit);
@@ -227,6 +227,33 @@ struct registered *registry_next_monitor(struct registry *r, const struct id *af
 struct registered *registry_follow_monitor(struct registry *r, const struct registered *after)
 {
 	return after ? after->hh.next : r->monitors;
+}
+
+struct registered *registry_next_monitor_in(
+	struct registry *r, const char *scope, const struct id *after)
+{
+	if (scope_is_wide(scope))
+		return registry_next_monitor(r, after);
+	const struct registered *entry = after ? registry_monitor(r, after) : NULL;
+
+	if (entry && strcmp(entry->m.organization, scope) == 0)
+		return registry_follow_monitor_in(r, scope, entry);
+	const struct reference *at = references_first(r, REFERENT_ORGANIZATION, scope);
+
+	while (at && after && id_compare(&at->entry->m.id, after) <= 0)
+		at = at->next;
+	return at ? at->entry : NULL;
+}
+
+struct registered *registry_follow_monitor_in(
+	struct registry *r, const char *scope, const struct registered *after)
+{
+	if (scope_is_wide(scope))
+		return registry_follow_monitor(r, after);
+	const struct reference *at = after ? references_to_organization(after)->next
+					   : references_first(r, REFERENT_ORGANIZATION, scope);
+
+	return at ? at->entry : NULL;
 }
 
 size_t registry_count_monitors(const struct registry *r)

@@ -229,6 +229,12 @@ struct registered *registry_next_monitor(struct registry *r, const struct id *af
 /* Like registry_next_monitor(), but without a search. Only for an iteration that ends within one turn of
  * the loop. */
 struct registered *registry_follow_monitor(struct registry *r, const struct registered *after);
+/* Like the two above, but a SCOPE of one organization yields only the monitors of that one. Any
+ * other scope yields all monitors, so the caller still has to test each. */
+struct registered *registry_next_monitor_in(
+	struct registry *r, const char *scope, const struct id *after);
+struct registered *registry_follow_monitor_in(
+	struct registry *r, const char *scope, const struct registered *after);
 size_t registry_count_monitors(const struct registry *r);
 
 /* ---- changes. Each function validates first. On -1, PROBLEMS has the errors, nothing has changed, and

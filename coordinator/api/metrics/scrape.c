@@ -289,14 +289,15 @@ static bool scrape_step(void *arg)
 {
 	struct scrape *s = arg;
 	struct registry *registry = s->r->coordinator->registry;
-	struct registered *m = registry_next_monitor(registry, &s->last);
+	struct registered *m = registry_next_monitor_in(registry, s->r->scope, &s->last);
 
 	if (!m || s->overflow) {
 		collected(s);
 		return false;
 	}
 	api_still_working(s->r);
-	for (int i = 0; m && i < STRIDE; i++, m = registry_follow_monitor(registry, m)) {
+	for (int i = 0; m && i < STRIDE;
+		i++, m = registry_follow_monitor_in(registry, s->r->scope, m)) {
 		if (registry_sees(s->r->scope, m->m.organization))
 			metrics_add_monitor(s, &m->m);
 		s->last = m->m.id;

@@ -229,13 +229,13 @@ static bool write_monitors(void *arg)
 {
 	struct overview *o = arg;
 	struct registry *registry = o->r->coordinator->registry;
-	const struct registered *entry = registry_next_monitor(registry, &o->last);
+	const struct registered *entry = registry_next_monitor_in(registry, o->r->scope, &o->last);
 
 	api_still_working(o->r);
 	for (int i = 0; i < STRIDE && entry; i++) {
 		o->last = entry->m.id;
 		add_monitor(o, &entry->m);
-		entry = registry_follow_monitor(registry, entry);
+		entry = registry_follow_monitor_in(registry, o->r->scope, entry);
 	}
 	if (entry)
 		return true;

@@ -244,13 +244,13 @@ static void count_monitor(struct survey *s, const struct monitor *m)
 static bool count_next_monitors(struct listing *l)
 {
 	struct registry *registry = l->r->coordinator->registry;
-	const struct registered *entry = registry_next_monitor(registry, &l->last);
+	const struct registered *entry = registry_next_monitor_in(registry, l->scope, &l->last);
 
 	for (int i = 0; i < STRIDE && entry; i++) {
 		l->last = entry->m.id;
 		if (registry_sees(l->scope, entry->m.organization))
 			count_monitor((struct survey *)l, &entry->m);
-		entry = registry_follow_monitor(registry, entry);
+		entry = registry_follow_monitor_in(registry, l->scope, entry);
 	}
 	if (!entry)
 		l->next = write_next_region;
