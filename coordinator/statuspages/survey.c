@@ -338,8 +338,8 @@ static void add_member(struct survey *g, const struct monitor *m)
 static bool look_at_next(void *arg)
 {
 	struct survey *g = arg;
-	const struct registered *found =
-		registry_next_monitor(g->all->coordinator->registry, &g->last);
+	const struct registered *found = registry_next_monitor_in(
+		g->all->coordinator->registry, g->page->page->organization, &g->last);
 
 	if (!found) {
 		g->last = (struct id){{0}};
