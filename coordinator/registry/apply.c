@@ -542,6 +542,7 @@ bool apply_step_early(struct applying *a)
 
 bool apply_step_late(struct applying *a, bool monitors_valid)
 {
+	a->request.transaction->lacks_plan = !monitors_valid;
 	return object_types[a->type] && step(a, monitors_valid);
 }
 

@@ -32,10 +32,12 @@ struct transaction {
 	/* A removal is staged as a copy of the object. */
 	struct collection collection[STORE_KIND_COUNT];
 	struct entry *entries;
-	json_t *declared;   /* see transaction_declare(), as a set; may be NULL */
-	json_t *leftovers;  /* see leftovers_stage(), by organization; may be NULL */
-	struct plan *plan;  /* NULL: none */
-	struct mark *marks; /* of the plan's items */
+	json_t *declared;    /* see transaction_declare(), as a set; may be NULL */
+	json_t *leftovers;   /* see leftovers_stage(), by organization; may be NULL */
+	struct plan *plan;   /* NULL: none */
+	struct mark *marks;  /* of the plan's items */
+	size_t n_hint_names; /* that registry_nearest() has compared */
+	bool lacks_plan;     /* its request has invalid monitors, which its objects may name */
 };
 
 struct entry *entry_of(const void *object);

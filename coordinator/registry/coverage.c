@@ -255,6 +255,15 @@ const struct monitor *coverage_find_monitor(
 	return m && registry_sees(scope, m->organization) ? m : NULL;
 }
 
+/* The search is slow, so it is left out for a problem that no response would show. */
+static const char *find_hint(
+	struct registry *r, const char *name, const char *scope, const struct problems *p)
+{
+	if (p->n == PROBLEMS_MAX || (r->entered && r->entered->lacks_plan))
+		return NULL;
+	return registry_nearest(r, STORE_MONITOR, name, scope);
+}
+
 static void resolve_monitors(const struct draft *d, const struct object_type *type,
 	struct coverage *c, struct problems *p)
 {
@@ -287,7 +296,7 @@ static void resolve_monitors(const struct draft *d, const struct object_type *ty
 		problems_add(p, "monitors", "there is no monitor '%.64s'%s%s%s%s", *name,
 			c->organization ? " in organization '" : "",
 			c->organization ? c->organization : "", c->organization ? "'" : "",
-			nearest_hint(registry_nearest(r, STORE_MONITOR, *name, within), hint));
+			nearest_hint(find_hint(r, *name, within, p), hint));
 	}
 }
 
