@@ -22,6 +22,9 @@ struct collection {
 	json_t *counts; /* by owner ("": none); in a transaction, the differences */
 };
 
+/* The indexes of a plan. A name is also an external_id, and a whole name is ORGANIZATION/NAME. */
+enum plan_key { BY_NAME, BY_WHOLE_NAME, BY_ORGANIZATION, PLAN_KEYS };
+
 struct transaction {
 	struct registry *registry;
 	struct actor actor;
@@ -32,10 +35,12 @@ struct transaction {
 	/* A removal is staged as a copy of the object. */
 	struct collection collection[STORE_KIND_COUNT];
 	struct entry *entries;
-	json_t *declared;    /* see transaction_declare(), as a set; may be NULL */
-	json_t *leftovers;   /* see leftovers_stage(), by organization; may be NULL */
-	struct plan *plan;   /* NULL: none */
-	struct mark *marks;  /* of the plan's items */
+	json_t *declared;   /* see transaction_declare(), as a set; may be NULL */
+	json_t *leftovers;  /* see leftovers_stage(), by organization; may be NULL */
+	struct plan *plan;  /* NULL: none */
+	struct mark *marks; /* of the plan's items */
+	/* Lists of positions in the plan, by key. Each index is made at its first use. */
+	json_t *positions[PLAN_KEYS];
 	size_t n_hint_names; /* that registry_nearest() has compared */
 	bool lacks_plan;     /* its request has invalid monitors, which its objects may name */
 };
@@ -85,6 +90,11 @@ void transaction_apply(struct transaction *t);
 
 /* As registry_monitor_find(). */
 const struct monitor *staged_monitor(struct registry *r, const char *scope, const char *text);
+/* Calls VISIT with each monitor that has KEY, of those that the plan does not remove. */
+void staged_each_planned(struct registry *r, enum plan_key by, const char *key,
+	void (*visit)(void *arg, const struct monitor *m), void *arg);
+/* The monitor ID of the plan; NULL: the plan does not have it, or removes it. */
+const struct monitor *staged_planned(struct registry *r, const char *id);
 /* Whether the transaction replaces or removes the registered monitor M. */
 bool staged_supersedes(const struct registry *r, const struct monitor *m);
 /* Whether the monitor ID exists after the transaction that is entered, if any. */

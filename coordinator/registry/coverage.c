@@ -159,6 +159,7 @@ size_t coverage_each(struct registry *r, const struct coverage *c,
 
 struct staged_visiting {
 	struct registry *registry;
+	const struct coverage *coverage;
 	void (*visit)(void *arg, const struct monitor *m);
 	void *arg;
 	size_t n;
@@ -179,16 +180,41 @@ static void offer_stored(void *arg, const struct registered *entry)
 		offer_staged(v, &entry->m);
 }
 
+static void offer_planned(void *arg, const struct monitor *m)
+{
+	struct staged_visiting *v = arg;
+
+	if (coverage_has(v->coverage, m))
+		offer_staged(v, m);
+}
+
+static void offer_planned_by_id(struct staged_visiting *v)
+{
+	const struct strings *ids = &v->coverage->monitors;
+
+	for (struct strings before = {.item = ids->item}; before.n < ids->n; before.n++) {
+		const struct monitor *m = staged_planned(v->registry, ids->item[before.n]);
+
+		if (m && !strings_have(&before, ids->item[before.n]))
+			offer_planned(v, m);
+	}
+}
+
 size_t coverage_each_staged(struct registry *r, const struct coverage *c,
 	void (*visit)(void *arg, const struct monitor *m), void *arg)
 {
 	const struct plan *plan = r->entered ? r->entered->plan : NULL;
-	struct staged_visiting v = {.registry = r, .visit = visit, .arg = arg};
+	struct staged_visiting v = {.registry = r, .coverage = c, .visit = visit, .arg = arg};
 
 	(void)coverage_each(r, c, offer_stored, &v);
-	for (size_t i = 0; plan && i < plan->n; i++)
-		if (plan->item[i].kind != PLAN_REMOVE && coverage_has(c, &plan->item[i].m))
-			offer_staged(&v, &plan->item[i].m);
+	if (c->monitors.n > 0 && !coverage_is_union(c))
+		offer_planned_by_id(&v);
+	else if (c->organization)
+		staged_each_planned(r, BY_ORGANIZATION, c->organization, offer_planned, &v);
+	else
+		for (size_t i = 0; plan && i < plan->n; i++)
+			if (plan->item[i].kind != PLAN_REMOVE)
+				offer_planned(&v, &plan->item[i].m);
 	return v.n;
 }
 

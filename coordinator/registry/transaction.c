@@ -35,6 +35,8 @@ void transaction_free(struct transaction *t)
 	for (const struct object_type *const *type = object_types; *type; type++)
 		collection_clear(&t->collection[(*type)->kind], *type);
 	plan_marks_clear(&t->marks);
+	for (size_t i = 0; i < PLAN_KEYS; i++)
+		json_decref(t->positions[i]);
 	if (t->plan)
 		registry_plan_free(t->plan);
 	json_decref(t->author);

@@ -2,6 +2,7 @@
 /* The work for a file grows with its size, and not with the product of its names and monitors. */
 #include "tests/unit/provider_kit.h"
 
+#include "coordinator/registry/coverage.h"
 #include "proto/base/nearest.h"
 
 #include <dlfcn.h>
@@ -68,6 +69,94 @@ static void test_hints_are_limited_but_the_first_errors_have_them(void **state)
 	assert_non_null(strstr(p.item[PROBLEMS_MAX - 1].message, "did you mean 'site-15'?"));
 }
 
+/* The work that a status page adds to a dry run of N_SITES monitors for each customer. */
+static size_t page_work(struct coordinator_kit *k, int n_customers, int n_sites)
+{
+	size_t work[2];
+
+	for (size_t with_page = 0; with_page < 2; with_page++) {
+		json_t *monitors = json_array(), *file = json_pack("{s:o}", "monitors", monitors);
+		struct problems p = {0};
+
+		for (int i = 0; i < n_customers; i++)
+			provider_sites(monitors, i, n_sites, "");
+		if (with_page)
+			json_object_set_new(file, "status_pages",
+				json_pack("[o]", page_naming(0, "site-", 40)));
+		compared = 0;
+		json_decref(provider_try(k, file, &p));
+		work[with_page] = compared;
+		assert_int_equal(p.total, 0);
+	}
+	return work[1] - work[0];
+}
+
+static void test_name_is_not_compared_with_each_monitor_of_the_file(void **state)
+{
+	size_t small = page_work(*state, 1, 40);
+
+	assert_in_range(page_work(*state, 1, 400), 1, 2 * small);
+	assert_in_range(page_work(*state, 10, 40), 1, 2 * small);
+}
+
+static void test_index_of_a_file_finds_what_a_search_finds(void **state)
+{
+	static const struct {
+		const char *scope, *text, *target;
+	} rows[] = {
+		{"a", "shop", "a.example:1"},
+		{"b", "shop", "b.example:1"},
+		{NULL, "shop", NULL},
+		{"a\nc", "shop", "a.example:1"},
+		{NULL, "b/shop", "b.example:1"},
+		{"b", "b/shop", "b.example:1"},
+		{"a", "b/shop", NULL},
+		{NULL, "crm-1", "a.example:1"},
+		{"a", "crm-1", "a.example:1"},
+		{"a", "twin", "twin.example:1"},
+		{"a", "stored", "new.example:1"},
+		{"a", "none", NULL},
+	};
+	struct coordinator_kit *k = *state;
+	struct registry *r = k->c.registry;
+	json_t *list = parsed(
+		"[{'organization': 'a', 'name': 'shop', 'external_id': 'crm-1', 'tcp': 'a.example:1'},"
+		" {'organization': 'b', 'name': 'shop', 'tcp': 'b.example:1', 'service': 'web'},"
+		" {'organization': 'a', 'name': 'twin', 'external_id': 'twin', 'tcp': 'twin.example:1'},"
+		" {'organization': 'a', 'name': 'stored', 'tcp': 'new.example:1', 'service': 'web'}]");
+	char id[ID_TEXT_SIZE], a[] = "a", web[] = "web", *ids[] = {id, id}, *services[] = {web};
+	struct problems p = {0};
+	struct plan *plan;
+
+	provider_apply(k,
+		parsed("{'monitors': [{'organization': 'a', 'name': 'stored', 'tcp': 'old.example:1'}]}"));
+	struct transaction *t = transaction_new(r, NULL);
+	assert_int_equal(registry_plan(r, list, NULL, "", &plan, &p), 0);
+	transaction_join(t, plan);
+	transaction_enter(t);
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const struct monitor *m =
+			coverage_find_monitor(r, rows[i].scope, NULL, rows[i].text);
+
+		assert_string_equal(m ? m->target : "-", rows[i].target ? rows[i].target : "-");
+	}
+	for (unsigned with = 0; with < 16 * plan->n; with++) {
+		const struct coverage c = {.organization = with & 1 ? a : NULL,
+			.monitors = {ids, with & 2 ? 2 : 0},
+			.services = {services, with & 4 ? 1 : 0},
+			.match = with & 8 ? COVERAGE_MATCH_ALL : COVERAGE_MATCH_ANY};
+		size_t n = 0;
+
+		id_format(&plan->item[with / 16].m.id, id);
+		for (size_t i = 0; i < plan->n; i++)
+			n += coverage_has(&c, &plan->item[i].m);
+		assert_int_equal(coverage_each_staged(r, &c, NULL, NULL), n);
+	}
+	transaction_leave(t);
+	transaction_free(t);
+	json_decref(list);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -76,6 +165,11 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			test_hints_are_limited_but_the_first_errors_have_them, provider_setup,
 			provider_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_name_is_not_compared_with_each_monitor_of_the_file, provider_setup,
+			provider_teardown),
+		cmocka_unit_test_setup_teardown(test_index_of_a_file_finds_what_a_search_finds,
+			provider_setup, provider_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
