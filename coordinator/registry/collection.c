@@ -170,6 +170,7 @@ void collection_clear(struct collection *c, const struct object_type *type)
 {
 	struct entry *e = c->by_key, *next;
 
+	owned_clear(c);
 	HASH_CLEAR(hh, c->by_key);
 	HASH_CLEAR(hh_id, c->by_id);
 	for (; e; e = next) {
@@ -209,14 +210,18 @@ void *objects_insert(struct registry *r, const struct object_type *type, void *t
 	if (!e) {
 		collection_add(c, type, take, type->sorted);
 		collection_count_add(c, object_owner(type, take), 1);
+		entry_of(take)->number = r->version;
+		owned_add(c, type, take);
 		return take;
 	}
+	owned_remove(c, type, e->object);
 	if (type->clear)
 		type->clear(e->object);
 	schema_clear(type->schema, e->object);
 	memcpy(e->object, take, type->size_bytes);
 	free(entry_of(take)->key);
 	free(entry_of(take));
+	owned_add(c, type, e->object);
 	return e->object;
 }
 
@@ -225,6 +230,7 @@ void objects_unlink(struct registry *r, const struct object_type *type, void *ob
 	struct collection *c = &r->collection[type->kind];
 
 	r->version++;
+	owned_remove(c, type, object);
 	collection_unlink(c, object);
 	collection_count_add(c, object_owner(type, object), -1);
 }

@@ -14,12 +14,16 @@ struct entry {
 	UT_hash_handle hh, hh_id;
 	struct staged staged;      /* `type` is NULL unless the entry is in a transaction */
 	struct entry *prev, *next; /* in that transaction */
+	/* Of a committed object: its neighbours with the same owner, and its rank by age. */
+	struct entry *prev_owned, *next_owned;
+	uint64_t number;
 	max_align_t object[];
 };
 
 struct collection {
 	struct entry *by_key, *by_id;
-	json_t *counts; /* by owner ("": none); in a transaction, the differences */
+	struct owned_list *by_owner; /* only of committed objects; see owned.c */
+	json_t *counts;              /* by owner ("": none); in a transaction, the differences */
 };
 
 /* The indexes of a plan. A name is also an external_id, and a whole name is ORGANIZATION/NAME. */
@@ -70,6 +74,12 @@ void objects_expire(struct registry *r, const struct object_type *type, int64_t 
 	bool (*has_ended)(struct registry *r, const void *object, int64_t wall_ms));
 /* Adds OBJECT to B as it is now. */
 void object_store(const struct object_type *type, const void *object, struct store_batch *b);
+
+/* ---- owned.c: OBJECT is a committed one, and its owner must not change between these calls */
+
+void owned_add(struct collection *c, const struct object_type *type, void *object);
+void owned_remove(struct collection *c, const struct object_type *type, void *object);
+void owned_clear(struct collection *c);
 
 /* ---- transaction.c */
 

@@ -48,13 +48,13 @@ static void count_objects(json_t *uses, struct registry *r, const char *organiza
 	for (const struct object_type *const *type = object_types; *type; type++) {
 		if (!(*type)->coverage)
 			continue;
-		OBJECTS_FOREACH (r, *type, const void, object)
+		OBJECTS_FOREACH_OF (r, *type, organization, const void, object)
 			count_coverage(
 				uses, OBJECT_MEMBER(object, (*type)->coverage), organization);
 	}
-	OBJECTS_FOREACH (r, &objective_type, const struct objective, objective)
+	OBJECTS_FOREACH_OF (r, &objective_type, organization, const struct objective, objective)
 		count_coverage(uses, &objective->about, organization);
-	OBJECTS_FOREACH (r, &status_page_type, const struct status_page, page) {
+	OBJECTS_FOREACH_OF (r, &status_page_type, organization, const struct status_page, page) {
 		const struct status_component *components = page->components.item;
 
 		if (!text_same(page->organization, organization))

@@ -104,7 +104,7 @@ const struct maintenance *registry_maintenance_of(struct registry *r, const stru
 {
 	const struct maintenance *last = NULL;
 
-	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt)
+	OBJECTS_FOREACH_OF (r, &maintenance_type, m->organization, const struct maintenance, mt)
 		if (mt->on && coverage_has(&mt->about, m) &&
 			(!last || mt->window.to_wall_ms > last->window.to_wall_ms))
 			last = mt;
@@ -116,7 +116,7 @@ int64_t registry_maintenance_until(struct registry *r, const struct monitor *m, 
 	int64_t last_wall_ms = UNSET;
 	struct window window;
 
-	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt)
+	OBJECTS_FOREACH_OF (r, &maintenance_type, m->organization, const struct maintenance, mt)
 		if (coverage_has(&mt->about, m) && window_at(mt, wall_ms, &window) &&
 			window.from_wall_ms <= wall_ms && window.to_wall_ms > last_wall_ms)
 			last_wall_ms = window.to_wall_ms - 1;
@@ -139,7 +139,7 @@ int64_t registry_maintenance_ended_at(struct registry *r, const struct monitor *
 {
 	int64_t latest_wall_ms = UNSET;
 
-	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt) {
+	OBJECTS_FOREACH_OF (r, &maintenance_type, m->organization, const struct maintenance, mt) {
 		int64_t end_wall_ms = coverage_has(&mt->about, m) ? last_end(mt, wall_ms) : UNSET;
 		if (end_wall_ms > latest_wall_ms)
 			latest_wall_ms = end_wall_ms;

@@ -69,7 +69,7 @@ const struct mute *registry_mute_of(struct registry *r, const struct monitor *m,
 {
 	const struct mute *last = NULL;
 
-	OBJECTS_FOREACH (r, &mute_type, const struct mute, mute)
+	OBJECTS_FOREACH_OF (r, &mute_type, m->organization, const struct mute, mute)
 		if (mute->to_wall_ms > (last ? last->to_wall_ms : wall_ms) &&
 			coverage_has(&mute->about, m))
 			last = mute;

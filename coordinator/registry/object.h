@@ -138,4 +138,23 @@ void *objects_next(struct registry *r, const struct object_type *type, const voi
 #define OBJECTS_FOREACH(r, type, declaration, object)                                              \
 	for (declaration *object = NULL; (object = objects_next(r, type, object));)
 
+/*
+ * Visits the objects that can select a monitor of ORGANIZATION: its own and those without an owner,
+ * in the order of their creation. While a transaction is entered, it visits all of the type.
+ * No object may be added or removed before the walk ends.
+ */
+struct owned_walk {
+	struct entry *own, *shared;
+	struct registry *registry; /* set if all objects are visited */
+	const struct object_type *type;
+	void *last;
+};
+struct owned_walk owned_walk(
+	struct registry *r, const struct object_type *type, const char *organization);
+void *owned_next(struct owned_walk *w); /* NULL: the walk has ended */
+#define OBJECTS_FOREACH_OF(r, type, organization, declaration, object)                             \
+	for (struct owned_walk walk_ = owned_walk(r, type, organization), *once_ = &walk_; once_;  \
+		once_ = NULL)                                                                      \
+		for (declaration * object; (object = owned_next(&walk_));)
+
 #endif

@@ -176,7 +176,9 @@ static void rename_exclusions(struct registry *r, const struct former_organizati
 			continue;
 		collection_count_add(&r->collection[STORE_EXCLUSION], former->original, -1);
 		collection_count_add(&r->collection[STORE_EXCLUSION], former->name, 1);
+		owned_remove(&r->collection[STORE_EXCLUSION], &exclusion_type, e);
 		mem_set(&e->about.organization, former->name);
+		owned_add(&r->collection[STORE_EXCLUSION], &exclusion_type, e);
 		object_store(&exclusion_type, e, b);
 	}
 }

@@ -30,7 +30,8 @@ void excluded_note(json_t *by_monitor, struct registry *r, const struct ledger_r
 	char id[ID_TEXT_SIZE];
 	struct span span;
 
-	OBJECTS_FOREACH (r, &exclusion_type, const struct excluded_period, e) {
+	OBJECTS_FOREACH_OF (
+		r, &exclusion_type, w->as.organization, const struct excluded_period, e) {
 		if (!ledger_excluded_span(e, w, seal, &span) || !covers_downtime(&span, ledger))
 			continue;
 		json_t *list = member_or_add(by_monitor, id_format(&w->id, id), json_array);

@@ -189,7 +189,8 @@ void ledger_exclude_sealed(struct ledger_reading *g, struct registry *registry,
 {
 	size_t n = g->n;
 
-	OBJECTS_FOREACH (registry, &exclusion_type, struct excluded_period, e) {
+	OBJECTS_FOREACH_OF (
+		registry, &exclusion_type, w->as.organization, struct excluded_period, e) {
 		struct span span;
 		if (ledger_excluded_span(e, w, seal, &span))
 			ledger_append(g, &span);
@@ -219,7 +220,8 @@ static void exclude_downtime(struct ledger_reading *g, size_t n, const struct sp
 void ledger_exclude_public(
 	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w)
 {
-	OBJECTS_FOREACH (registry, &exclusion_type, struct excluded_period, e) {
+	OBJECTS_FOREACH_OF (
+		registry, &exclusion_type, w->as.organization, struct excluded_period, e) {
 		size_t n = g->n;
 		struct span span;
 		if (e->status_pages && ledger_excluded_span(e, w, NULL, &span))

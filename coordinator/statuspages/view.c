@@ -20,7 +20,7 @@ const char *const condition_names[] = {
 
 static bool is_excluded(struct registry *r, const struct monitor *m, int64_t wall_ms)
 {
-	OBJECTS_FOREACH (r, &exclusion_type, const struct excluded_period, e)
+	OBJECTS_FOREACH_OF (r, &exclusion_type, m->organization, const struct excluded_period, e)
 		if (e->from_wall_ms <= wall_ms && wall_ms < e->to_wall_ms &&
 			coverage_has(&e->about, m))
 			return true;

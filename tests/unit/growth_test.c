@@ -2,7 +2,12 @@
 /* What is done for one customer takes no more work when there are many others. */
 #include "tests/unit/provider_kit.h"
 
+#include "coordinator/registry/label_routes.h"
+#include "coordinator/registry/maintenance.h"
+#include "coordinator/registry/mutes.h"
+#include "coordinator/reports/ledger_reading.h"
 #include "coordinator/statuspages/internal.h"
+#include "quorate/duration.h"
 
 /* The names of the monitors in SCOPE after AFTER, by their last character. */
 static const char *walked(struct coordinator_kit *k, const char *scope, struct id after)
@@ -68,6 +73,80 @@ static void test_status_page_surveys_its_own_organization(void **state)
 	statuspages_close(k->c.statuspages);
 }
 
+static size_t lookup_work(struct coordinator_kit *k)
+{
+	struct registry *r = k->c.registry;
+	const struct monitor *m = &provider_site(k, 0, 0)->m;
+	const struct former_monitor former = former_of(provider_site(k, 0, 0));
+	struct tenure_walk w = {.of = &former, .id = m->id, .to_s = clock_wall_ms() / 1000};
+	const struct receivers *rc = registry_receivers(r, m->organization);
+	struct ledger_reading ledger = {0};
+
+	assert_true(tenure_next(&w));
+	compared = 0;
+	assert_non_null(registry_mute_of(r, m, clock_wall_ms()));
+	assert_non_null(registry_maintenance_of(r, m));
+	ledger_exclude(&ledger, r, &w);
+	assert_int_equal(ledger.n, 1);
+	ledger_clear(&ledger);
+	json_decref(label_routes_find(r, rc));
+	return compared;
+}
+
+static void add_periods(struct coordinator_kit *k, int customer)
+{
+	char from[TIME_TEXT_SIZE], to[TIME_TEXT_SIZE];
+
+	time_format(clock_wall_ms() - 2 * HOUR_MS, from);
+	time_format(clock_wall_ms() - HOUR_MS, to);
+	provider_add(k, customer, customer, 1);
+	provider_put(k, &mute_type, NULL,
+		parsed("{'organization': 'customer-%d', 'for': '1h'}", customer));
+	provider_put(k, &maintenance_type, NULL,
+		parsed("{'organization': 'customer-%d', 'for': '1h'}", customer));
+	provider_put(k, &exclusion_type, NULL,
+		parsed("{'organization': 'customer-%d', 'from': '%s', 'to': '%s', 'reason': 'power cut'}",
+			customer, from, to));
+}
+
+static void test_periods_of_other_customers_are_not_examined(void **state)
+{
+	struct coordinator_kit *k = *state;
+
+	add_periods(k, 0);
+	provider_put(k, &receivers_type, "customer-0", json_object());
+	size_t alone = lookup_work(k);
+
+	for (int i = 1; i <= 10; i++)
+		add_periods(k, i);
+	assert_int_equal(lookup_work(k), alone);
+}
+
+/* Which mute applies decides whether the provider is still notified, so ties must not change. */
+static void test_oldest_of_equal_mutes_applies_with_and_without_owner(void **state)
+{
+	static const char *const selectors[] = {
+		"'organization': 'customer-0'", "'services': ['web']"};
+	struct coordinator_kit *k = *state;
+	struct registry *r = k->c.registry;
+	char to[TIME_TEXT_SIZE];
+	struct problems p = {0};
+
+	provider_add(k, 0, 1, 1);
+	time_format(clock_wall_ms() + HOUR_MS, to);
+	for (int i = 0; i < 4; i++)
+		provider_put(k, &mute_type, NULL,
+			parsed("{%s, 'to': '%s', 'reason': '%d'}", selectors[i % 2], to, i));
+	assert_string_equal(registry_mute_of(r, &provider_site(k, 1, 0)->m, 0)->reason, "1");
+	for (int i = 0; i < 4; i++) {
+		const struct mute *mute = registry_mute_of(r, &provider_site(k, 0, 0)->m, 0);
+
+		assert_int_equal(mute->reason[0], '0' + i);
+		provider_finish(k, registry_remove(r, &mute_type, &mute->id, &p, kit_done, k));
+	}
+	assert_null(registry_mute_of(r, &provider_site(k, 0, 0)->m, 0));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -75,6 +154,11 @@ int main(void)
 			provider_setup, provider_teardown),
 		cmocka_unit_test_setup_teardown(test_status_page_surveys_its_own_organization,
 			provider_setup, provider_teardown),
+		cmocka_unit_test_setup_teardown(test_periods_of_other_customers_are_not_examined,
+			provider_setup, provider_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_oldest_of_equal_mutes_applies_with_and_without_owner, provider_setup,
+			provider_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
