@@ -49,6 +49,14 @@ static void check(const struct draft *d, struct problems *p)
 	mute->by_customer = scope_is_customers(d->scope);
 }
 
+static void clear_positions(void *object)
+{
+	struct mute *mute = object;
+
+	json_decref(mute->positions);
+	mute->positions = NULL;
+}
+
 const struct object_type mute_type = {
 	.kind = STORE_MUTE,
 	.noun = "mute",
@@ -62,16 +70,39 @@ const struct object_type mute_type = {
 	.most = 1000,
 	.quota = "mutes",
 	.check = check,
+	.clear = clear_positions,
 	.coverage = OF(about),
 };
+
+/*
+ * The mutes of `apply --mute-new` list thousands of ids, and each open alert looks for its mute
+ * once a second. The list is therefore narrowed to the only item that can be the id of M.
+ */
+static bool mute_covers(struct mute *mute, const struct monitor *m)
+{
+	struct coverage about = mute->about;
+	char id[ID_TEXT_SIZE];
+
+	if (about.monitors.n <= 1)
+		return coverage_has(&about, m);
+	if (!mute->positions) {
+		mute->positions = json_object();
+		for (size_t i = 0; i < about.monitors.n; i++)
+			json_object_set_new(mute->positions, about.monitors.item[i],
+				json_integer((json_int_t)i));
+	}
+	about.monitors.item +=
+		json_integer_value(json_object_get(mute->positions, id_format(&m->id, id)));
+	about.monitors.n = 1;
+	return coverage_has(&about, m);
+}
 
 const struct mute *registry_mute_of(struct registry *r, const struct monitor *m, int64_t wall_ms)
 {
 	const struct mute *last = NULL;
 
-	OBJECTS_FOREACH_OF (r, &mute_type, m->organization, const struct mute, mute)
-		if (mute->to_wall_ms > (last ? last->to_wall_ms : wall_ms) &&
-			coverage_has(&mute->about, m))
+	OBJECTS_FOREACH_OF (r, &mute_type, m->organization, struct mute, mute)
+		if (mute->to_wall_ms > (last ? last->to_wall_ms : wall_ms) && mute_covers(mute, m))
 			last = mute;
 	return last;
 }

@@ -18,6 +18,7 @@ struct mute {
 	char *reason, *by;
 	bool by_customer; /* its author does not act for the provider */
 	int64_t created_wall_ms;
+	json_t *positions; /* of the ids in about.monitors; made at the first use, and not stored */
 };
 extern const struct schema mute_schema;
 extern const struct object_type mute_type;

@@ -147,6 +147,25 @@ static void test_oldest_of_equal_mutes_applies_with_and_without_owner(void **sta
 	assert_null(registry_mute_of(r, &provider_site(k, 0, 0)->m, 0));
 }
 
+static void test_mute_with_many_ids_is_not_searched(void **state)
+{
+	struct coordinator_kit *k = *state;
+	json_t *mute = parsed("{'organization': 'customer-0', 'for': '1h', 'monitors': []}");
+
+	provider_add(k, 0, 0, 200);
+	for (int i = 0; i < 200; i += 2)
+		json_array_append_new(
+			json_object_get(mute, "monitors"), json_sprintf("site-%d", i));
+	provider_put(k, &mute_type, NULL, mute);
+	for (int i = 0; i < 200; i++) {
+		const struct monitor *m = &provider_site(k, 0, i)->m;
+
+		compared = 0;
+		assert_int_equal(registry_mute_of(k->c.registry, m, 0) != NULL, i % 2 == 0);
+		assert_in_range(compared, 0, 5);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -159,6 +178,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			test_oldest_of_equal_mutes_applies_with_and_without_owner, provider_setup,
 			provider_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_mute_with_many_ids_is_not_searched, provider_setup, provider_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
