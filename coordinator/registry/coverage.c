@@ -135,12 +135,37 @@ static void offer_named(struct registry *r, struct visiting *v)
 	}
 }
 
+/* The number of monitors that the criteria of C lead to, in all organizations. */
+static size_t count_candidates(struct registry *r, const struct coverage *c)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < c->labels.n; i++) {
+		size_t labelled = references_count(r, REFERENT_LABEL, c->labels.item[i].value);
+
+		n = i == 0 || labelled < n ? labelled : n;
+	}
+	for (size_t i = 0; i < c->services.n; i++)
+		n += references_count(r, REFERENT_SERVICE, c->services.item[i]);
+	return n + c->monitors.n;
+}
+
+/* Many organizations use the same labels and services, so the organization's own list can be the
+ * shorter one. */
+static bool goes_by_criteria(struct registry *r, const struct coverage *c)
+{
+	return names_any(c) &&
+	       (!c->organization ||
+		       count_candidates(r, c) <=
+			       references_count(r, REFERENT_ORGANIZATION, c->organization));
+}
+
 size_t coverage_each(struct registry *r, const struct coverage *c,
 	void (*visit)(void *arg, const struct registered *entry), void *arg)
 {
 	struct visiting v = {.coverage = c, .visit = visit, .arg = arg};
 
-	if (names_any(c)) {
+	if (goes_by_criteria(r, c)) {
 		if (c->labels.n > 0)
 			offer_labelled(r, &v);
 		offer_services(r, &v);

@@ -127,7 +127,7 @@ static void look(
 		.ongoing = true};
 	bool ready = false;
 
-	OBJECTS_FOREACH (r, &objective_type, struct objective, o) {
+	OBJECTS_FOREACH_OF (r, &objective_type, m->organization, struct objective, o) {
 		struct standing *s = standing_of(os, &o->id);
 		if (!s || !has_covered(o, tenures))
 			continue;

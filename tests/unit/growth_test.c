@@ -5,7 +5,9 @@
 #include "coordinator/registry/label_routes.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
+#include "coordinator/registry/objectives.h"
 #include "coordinator/reports/ledger_reading.h"
+#include "coordinator/reports/objectives_internal.h"
 #include "coordinator/statuspages/internal.h"
 #include "quorate/duration.h"
 
@@ -166,6 +168,49 @@ static void test_mute_with_many_ids_is_not_searched(void **state)
 	}
 }
 
+static void add_objectives(struct coordinator_kit *k, int first, int last)
+{
+	json_t *list = json_array();
+
+	provider_add(k, first, last, 5);
+	for (int i = first; i <= last; i++)
+		json_array_append_new(list,
+			parsed("{'organization': 'customer-%d', 'name': 'gold', 'labels': {'tier': 'gold'}, 'target': 99.9}",
+				i));
+	provider_apply(k, json_pack("{s:o}", "objectives", list));
+}
+
+static void await_count(struct coordinator_kit *k)
+{
+	const struct objectives *os = k->c.objectives;
+
+	while (os->again || os->counts || os->reads || os->n_missing > 0)
+		event_base_loop(loop_base(k->c.loop), EVLOOP_ONCE);
+}
+
+/* The first count also reads the ledgers, so the second one is measured. */
+static size_t count_work(struct coordinator_kit *k)
+{
+	await_count(k);
+	compared = 0;
+	objectives_count(k->c.objectives);
+	await_count(k);
+	size_t work = compared;
+
+	for (const struct standing *s = k->c.objectives->standings; s; s = s->hh.next)
+		assert_int_equal(s->monitors, 5);
+	return work;
+}
+
+static void test_count_of_objectives_grows_with_the_customers(void **state)
+{
+	add_objectives(*state, 0, 3);
+	size_t few = count_work(*state);
+
+	add_objectives(*state, 4, 39);
+	assert_in_range(count_work(*state), 1, 12 * few);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -180,6 +225,8 @@ int main(void)
 			provider_teardown),
 		cmocka_unit_test_setup_teardown(
 			test_mute_with_many_ids_is_not_searched, provider_setup, provider_teardown),
+		cmocka_unit_test_setup_teardown(test_count_of_objectives_grows_with_the_customers,
+			provider_setup, provider_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
