@@ -185,41 +185,84 @@ static bool is_in_objective(
 	return entry && coverage_has(&objective->about, &entry->m);
 }
 
+/* A visit of the known outages of one objective. VISIT sets `is_done` to end it early. */
+struct outage_visit {
+	const struct alerts *a;
+	void (*visit)(struct outage_visit *v, const struct known_outage *known);
+	bool is_done;
+	/* For alerts_count_causes(). */
+	bool opens;
+	int64_t wall_ms;
+	size_t n[CAUSE_UNHANDLED + 1];
+	/* For alerts_list_woken(). */
+	struct strings *woken;
+};
+
+static void visit_outage_of(void *arg, const struct registered *entry)
+{
+	struct outage_visit *v = arg;
+	const struct known_outage *known;
+
+	HASH_FIND(hh, v->a->outages, &entry->m.id, sizeof(entry->m.id), known);
+	if (known && !v->is_done)
+		v->visit(v, known);
+}
+
+/* In a large outage, an objective has far fewer monitors than there are outages. */
+static void visit_outages(struct outage_visit *v, const struct objective *objective)
+{
+	const struct alerts *a = v->a;
+
+	if (coverage_cost(a->registry, &objective->about) < HASH_COUNT(a->outages)) {
+		(void)coverage_each(a->registry, &objective->about, visit_outage_of, v);
+		return;
+	}
+	for (const struct known_outage *known = a->outages; known && !v->is_done;
+		known = known->hh.next)
+		if (is_in_objective(a, objective, known))
+			v->visit(v, known);
+}
+
 /* One unhandled outage determines the planner's decision, so counting stops at the first. */
+static void count_cause(struct outage_visit *v, const struct known_outage *known)
+{
+	bool ended = known->ended_at_ms != 0;
+
+	if (ended && !(v->opens && has_ended_recently(known)))
+		return;
+	const struct subject_state s = alerts_subject_state(v->a, &known->monitor, v->wall_ms);
+	enum cause cause = ended ? CAUSE_NONE : classify_cause(&s);
+
+	v->n[cause != CAUSE_NONE ? cause : known->last]++;
+	v->is_done = v->n[CAUSE_UNHANDLED] > 0;
+}
+
 struct planner_causes alerts_count_causes(
 	const struct alerts *a, const struct objective *objective, bool opens, int64_t wall_ms)
 {
-	size_t n[CAUSE_UNHANDLED + 1] = {0};
+	struct outage_visit v = {.a = a, .visit = count_cause, .opens = opens, .wall_ms = wall_ms};
 
-	for (const struct known_outage *known = a->outages; known && n[CAUSE_UNHANDLED] == 0;
-		known = known->hh.next) {
-		bool ended = known->ended_at_ms != 0;
-		if ((ended && !(opens && has_ended_recently(known))) ||
-			!is_in_objective(a, objective, known))
-			continue;
-		const struct subject_state s = alerts_subject_state(a, &known->monitor, wall_ms);
-		enum cause cause = ended ? CAUSE_NONE : classify_cause(&s);
-		n[cause != CAUSE_NONE ? cause : known->last]++;
+	visit_outages(&v, objective);
+	return (struct planner_causes){.handled = v.n[CAUSE_HANDLED],
+		.unconfirmed = v.n[CAUSE_UNCONFIRMED],
+		.unhandled = v.n[CAUSE_UNHANDLED]};
+}
+
+static void add_woken(struct outage_visit *v, const struct known_outage *known)
+{
+	const struct open_alert *view = find_reporting_alert(v->a, &known->monitor);
+
+	for (size_t i = 0; view && episodes_is_open(view) && i < view->history->n_recipients; i++) {
+		const struct planner_recipient *one = &view->history->recipients[i];
+		if (planner_is_woken(one) && !strings_have(v->woken, one->channel))
+			strings_add(v->woken, (char *)(uintptr_t)one->channel);
 	}
-	return (struct planner_causes){.handled = n[CAUSE_HANDLED],
-		.unconfirmed = n[CAUSE_UNCONFIRMED],
-		.unhandled = n[CAUSE_UNHANDLED]};
 }
 
 void alerts_list_woken(
 	const struct alerts *a, const struct objective *objective, struct strings *out)
 {
-	for (const struct known_outage *known = a->outages; known; known = known->hh.next) {
-		const struct open_alert *view = is_in_objective(a, objective, known)
-							? find_reporting_alert(a, &known->monitor)
-							: NULL;
-		for (size_t i = 0;
-			view && episodes_is_open(view) && i < view->history->n_recipients; i++) {
-			const struct planner_recipient *one = &view->history->recipients[i];
-			if (planner_is_woken(one) && !strings_have(out, one->channel))
-				strings_add(out, (char *)(uintptr_t)one->channel);
-		}
-	}
+	visit_outages(&(struct outage_visit){.a = a, .visit = add_woken, .woken = out}, objective);
 }
 
 /*

@@ -160,6 +160,14 @@ static bool goes_by_criteria(struct registry *r, const struct coverage *c)
 			       references_count(r, REFERENT_ORGANIZATION, c->organization));
 }
 
+size_t coverage_cost(struct registry *r, const struct coverage *c)
+{
+	if (goes_by_criteria(r, c))
+		return count_candidates(r, c);
+	return c->organization ? references_count(r, REFERENT_ORGANIZATION, c->organization)
+			       : registry_count_monitors(r);
+}
+
 size_t coverage_each(struct registry *r, const struct coverage *c,
 	void (*visit)(void *arg, const struct registered *entry), void *arg)
 {

@@ -52,6 +52,8 @@ size_t coverage_each(struct registry *r, const struct coverage *c,
 /* The same for the monitors as they would be after the transaction that is entered, if any. */
 size_t coverage_each_staged(struct registry *r, const struct coverage *c,
 	void (*visit)(void *arg, const struct monitor *m), void *arg);
+/* The number of monitors that coverage_each() would examine. */
+size_t coverage_cost(struct registry *r, const struct coverage *c);
 /* Whether C has several criteria, of which one is enough. People tend to expect that all are
  * required. */
 bool coverage_is_union(const struct coverage *c);

@@ -2,6 +2,7 @@
 /* What is done for one customer takes no more work when there are many others. */
 #include "tests/unit/provider_kit.h"
 
+#include "coordinator/alerts/internal.h"
 #include "coordinator/registry/label_routes.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
@@ -211,6 +212,48 @@ static void test_count_of_objectives_grows_with_the_customers(void **state)
 	assert_in_range(count_work(*state), 1, 12 * few);
 }
 
+static struct alert_condition confirmed_down(void *arg UNUSED, const struct id *subject UNUSED)
+{
+	return (struct alert_condition){
+		.outage = {.phase = OUTAGE_DOWN, .view = ALERT_DOWN, .is_watched = true}};
+}
+
+static void record_outages(struct coordinator_kit *k, int customer, int n)
+{
+	for (int i = 0; i < n; i++)
+		alerts_record_outage(k->c.alerts, &provider_site(k, customer, i)->m.id, true);
+}
+
+/* Three of the objective's five monitors are down, and muted. */
+static size_t causes_work(struct coordinator_kit *k)
+{
+	const struct objective *o =
+		objects_named(k->c.registry, &objective_type, "customer-0/gold");
+	struct strings woken = {0};
+
+	compared = 0;
+	struct planner_causes causes = alerts_count_causes(k->c.alerts, o, false, clock_wall_ms());
+	alerts_list_woken(k->c.alerts, o, &woken);
+	assert_int_equal(causes.handled, 3);
+	assert_int_equal(causes.unhandled + causes.unconfirmed + woken.n, 0);
+	return compared;
+}
+
+static void test_objective_does_not_examine_the_outages_of_others(void **state)
+{
+	struct coordinator_kit *k = *state;
+
+	add_objectives(k, 0, 0);
+	provider_add(k, 1, 1, 300);
+	provider_put(k, &mute_type, NULL, parsed("{'organization': 'customer-0', 'for': '1h'}"));
+	alerts_set_conditions(k->c.alerts, confirmed_down, NULL, NULL, NULL);
+	record_outages(k, 0, 3);
+	size_t alone = causes_work(k);
+
+	record_outages(k, 1, 300);
+	assert_in_range(causes_work(k), 1, alone + 50);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -227,6 +270,9 @@ int main(void)
 			test_mute_with_many_ids_is_not_searched, provider_setup, provider_teardown),
 		cmocka_unit_test_setup_teardown(test_count_of_objectives_grows_with_the_customers,
 			provider_setup, provider_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_objective_does_not_examine_the_outages_of_others, provider_setup,
+			provider_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
