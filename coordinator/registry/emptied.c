@@ -33,6 +33,7 @@ struct emptied {
 	 * ones. */
 	json_t *before, *after;
 	json_t *changed; /* the ids of the stored monitors in `before`, as a set */
+	json_t *owners;  /* their organizations, as a set */
 	struct examined *object;
 	size_t n_objects, n_examined;
 	bool is_listed;    /* `object` is complete */
@@ -119,6 +120,7 @@ static void index_item(struct emptied *e, size_t i)
 	if (was) {
 		index_monitor(e->before, was, i);
 		json_object_set_new(e->changed, id_format(&was->id, id), json_null());
+		json_object_set_new(e->owners, was->organization, json_null());
 	}
 	if (is)
 		index_monitor(e->after, is, i);
@@ -316,6 +318,13 @@ static void examine_objective(struct emptied *e, const struct objective *o)
 	warn(e, &s, last, message);
 }
 
+/* Only the provider's routes, and objects without an owner, select the monitors of others. */
+static bool may_lose_monitors(const struct emptied *e, const char *owner)
+{
+	return !owner || json_object_get(e->owners, owner) ||
+	       strcmp(owner, ORGANIZATION_DEFAULT) == 0;
+}
+
 /* An object may be removed between two steps, so only its id is kept. */
 static void list_objects(struct emptied *e, const struct object_type *type)
 {
@@ -325,7 +334,8 @@ static void list_objects(struct emptied *e, const struct object_type *type)
 		n++;
 	e->object = mem_resize(e->object, n + 1, sizeof(*e->object));
 	OBJECTS_FOREACH (e->registry, type, const void, object)
-		if (registry_owns(e->scope, object_owner(type, object)))
+		if (may_lose_monitors(e, object_owner(type, object)) &&
+			registry_owns(e->scope, object_owner(type, object)))
 			e->object[e->n_objects++] =
 				(struct examined){type, *(const struct id *)object};
 }
@@ -365,6 +375,7 @@ struct emptied *emptied_new(
 		.before = json_object(),
 		.after = json_object(),
 		.changed = json_object(),
+		.owners = json_object(),
 		.warnings = mem_array(plan->n + 1, sizeof(json_t *))};
 	return e;
 }
@@ -376,6 +387,7 @@ void emptied_free(struct emptied *e)
 	json_decref(e->before);
 	json_decref(e->after);
 	json_decref(e->changed);
+	json_decref(e->owners);
 	free(e->warnings);
 	free(e->object);
 	free(e);

@@ -3,6 +3,7 @@
 #include "tests/unit/provider_kit.h"
 
 #include "coordinator/alerts/internal.h"
+#include "coordinator/registry/emptied.h"
 #include "coordinator/registry/label_routes.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
@@ -254,6 +255,39 @@ static void test_objective_does_not_examine_the_outages_of_others(void **state)
 	assert_in_range(causes_work(k), 1, alone + 50);
 }
 
+/* The objective of customer-0 and the provider's route both lose their last monitor. */
+static size_t removal_steps(struct coordinator_kit *k)
+{
+	struct plan_item item = {.kind = PLAN_REMOVE, .m = {.id = provider_site(k, 0, 0)->m.id}};
+	const struct plan plan = {.item = &item, .n = 1};
+	struct emptied *e = emptied_new(k->c.registry, &plan, NULL, "name");
+	json_t *out = json_object();
+	size_t n = 0;
+
+	while (emptied_step(e))
+		n++;
+	emptied_warn(e, 0, out);
+	assert_int_equal(json_array_size(json_object_get(out, "warnings")), 2);
+	emptied_free(e);
+	json_decref(out);
+	return n;
+}
+
+static void test_removal_examines_its_owner_and_the_provider(void **state)
+{
+	struct coordinator_kit *k = *state;
+
+	provider_add(k, 0, 0, 1);
+	provider_put(k, &objective_type, NULL,
+		parsed("{'organization': 'customer-0', 'name': 'all', 'target': 99.9}"));
+	provider_put(k, &receivers_type, ORGANIZATION_DEFAULT,
+		parsed("{'routes': [{'name': 'web', 'organizations': ['customer-0'], 'services': ['web'], 'silent': true}]}"));
+	size_t alone = removal_steps(k);
+
+	add_objectives(k, 1, 10);
+	assert_int_equal(removal_steps(k), alone);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -273,6 +307,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			test_objective_does_not_examine_the_outages_of_others, provider_setup,
 			provider_teardown),
+		cmocka_unit_test_setup_teardown(test_removal_examines_its_owner_and_the_provider,
+			provider_setup, provider_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
