@@ -98,13 +98,30 @@ double percent_parse(const char *text)
 	return *end == '\0' || strcmp(end, "%") == 0 ? value : -1;
 }
 
+/* Nearly all defaults are booleans, whole numbers or strings without escapes, and the parser is
+ * slow to start. NULL: TEXT needs the parser. */
+static json_t *plain_fallback(const char *text)
+{
+	size_t n = strlen(text);
+
+	if (strcmp(text, "true") == 0 || strcmp(text, "false") == 0)
+		return json_boolean(*text == 't');
+	if (n >= 2 && *text == '"' && text[n - 1] == '"' && strcspn(text + 1, "\"\\") == n - 2)
+		return json_stringn(text + 1, n - 2);
+	if (n >= 1 && n <= 18 && strspn(text, "0123456789") == n)
+		return json_integer(strtoll(text, NULL, 10));
+	return NULL;
+}
+
 json_t *field_fallback(const struct field *f)
 {
 	json_t *value;
 
 	if (f->fallback == NULL)
 		return NULL;
-	value = json_loads(f->fallback, JSON_DECODE_ANY, NULL);
+	value = plain_fallback(f->fallback);
+	if (value == NULL)
+		value = json_loads(f->fallback, JSON_DECODE_ANY, NULL);
 	ensure(value != NULL); /* otherwise the table has a mistake */
 	return value;
 }

@@ -4,6 +4,7 @@
 
 #include "coordinator/registry/coverage.h"
 #include "proto/base/nearest.h"
+#include "proto/schema/schema_internal.h"
 
 #include <dlfcn.h>
 
@@ -157,6 +158,35 @@ static void test_index_of_a_file_finds_what_a_search_finds(void **state)
 	json_decref(list);
 }
 
+static int n_parsed;
+
+json_t *json_loads(const char *input, size_t flags, json_error_t *error)
+{
+	n_parsed += flags == JSON_DECODE_ANY;
+	return json_loadb(input, strlen(input), flags, error);
+}
+
+static void test_plain_defaults_need_no_parser(void **state UNUSED)
+{
+	static const struct {
+		const char *text;
+		int n_parsed;
+	} rows[] = {{"true", 0}, {"false", 0}, {"0", 0}, {"999999999999999999", 0}, {"\"\"", 0},
+		{"\"30s\"", 0}, {"\"true\"", 0}, {"9223372036854775807", 1}, {"-1", 1}, {"1.5", 1},
+		{"\"a\\\"b\"", 1}, {"\"a\\n\"", 1}, {"[\"*\"]", 1}};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		json_t *expected = json_loads(rows[i].text, JSON_DECODE_ANY, NULL);
+
+		n_parsed = 0;
+		json_t *value = field_fallback(&(struct field){.fallback = rows[i].text});
+		assert_true(json_equal(value, expected));
+		assert_int_equal(n_parsed, rows[i].n_parsed);
+		json_decref(value);
+		json_decref(expected);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -170,6 +200,7 @@ int main(void)
 			provider_teardown),
 		cmocka_unit_test_setup_teardown(test_index_of_a_file_finds_what_a_search_finds,
 			provider_setup, provider_teardown),
+		cmocka_unit_test(test_plain_defaults_need_no_parser),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
