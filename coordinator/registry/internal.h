@@ -43,7 +43,7 @@ struct registry {
 	struct loop *loop;        /* for work that is too long for one turn; NULL: none is */
 	struct change *committed; /* the oldest that is not in memory yet, or not as a whole */
 	struct task applying;
-	int n_pauses; /* monitors that have any */
+	int64_t pauses_due_wall_ms; /* until then, registry_end_pauses() has nothing to do */
 	json_t *listed; /* by id, the monitors of listings.h; the value is the last name of one that is gone */
 	json_t *reports; /* what coverage_report() has found for wide selectors; may be NULL */
 	uint32_t last_key;

@@ -124,9 +124,20 @@ json_t *registry_pauses_json(const struct registered *entry)
 	return encode(&entry->pauses, false);
 }
 
+/* A lapsed pause is always due: it waits for its deletion, or for a clock that is set back. */
+static void note_due(struct registry *r, const struct list *pauses)
+{
+	PAUSES_FOREACH (pauses, p) {
+		int64_t due_wall_ms = p->lapsed ? INT64_MIN : end_of(p);
+
+		if (due_wall_ms < r->pauses_due_wall_ms)
+			r->pauses_due_wall_ms = due_wall_ms;
+	}
+}
+
 static void set_pauses(struct registry *r, struct registered *entry, struct list *take)
 {
-	r->n_pauses += (take->n > 0) - (entry->pauses.n > 0);
+	note_due(r, take);
 	clear(&entry->pauses);
 	entry->pauses = *take;
 	*take = (struct list){0};
@@ -407,10 +418,12 @@ static void delete_expired(struct registry *r, struct registered *entry)
 
 void registry_end_pauses(struct registry *r, int64_t wall_ms)
 {
-	struct registered *entry = r->n_pauses ? r->monitors : NULL;
-
-	for (; entry; entry = entry->hh.next) {
+	if (wall_ms < r->pauses_due_wall_ms)
+		return;
+	r->pauses_due_wall_ms = INT64_MAX;
+	for (struct registered *entry = r->monitors; entry; entry = entry->hh.next) {
 		follow_clock(r, entry, wall_ms);
 		delete_expired(r, entry);
+		note_due(r, &entry->pauses);
 	}
 }

@@ -288,6 +288,36 @@ static void test_removal_examines_its_owner_and_the_provider(void **state)
 	assert_int_equal(removal_steps(k), alone);
 }
 
+static void test_monitors_are_visited_only_when_a_pause_ends(void **state)
+{
+	struct coordinator_kit *k = *state;
+	struct registry *r = k->c.registry;
+	const int64_t now_ms = clock_wall_ms();
+	char by[] = "ops";
+
+	provider_add(k, 0, 0, 3);
+	registry_end_pauses(r, now_ms);
+	for (int i = 0; i < 3; i++) {
+		const struct pause pause = {.by = by, .until_wall_ms = now_ms + (i + 1) * HOUR_MS};
+
+		provider_finish(
+			k, registry_pause(r, provider_site(k, 0, i), &pause, false, kit_done, k));
+	}
+	/* A visit would find this end, which the registry has not been told. */
+	struct pause *last = provider_site(k, 0, 2)->pauses.item;
+	last->until_wall_ms = now_ms;
+	registry_end_pauses(r, now_ms + HOUR_MS - 1);
+	assert_false(last->lapsed);
+	last->until_wall_ms = now_ms + 3 * HOUR_MS;
+
+	/* The last step sets the clock back. */
+	for (int step = 1; step <= 4; step++) {
+		registry_end_pauses(r, now_ms + step % 4 * HOUR_MS);
+		for (int i = 0; i < 3; i++)
+			assert_int_equal(registry_is_checked(provider_site(k, 0, i)), i < step % 4);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -308,6 +338,8 @@ int main(void)
 			test_objective_does_not_examine_the_outages_of_others, provider_setup,
 			provider_teardown),
 		cmocka_unit_test_setup_teardown(test_removal_examines_its_owner_and_the_provider,
+			provider_setup, provider_teardown),
+		cmocka_unit_test_setup_teardown(test_monitors_are_visited_only_when_a_pause_ends,
 			provider_setup, provider_teardown),
 	};
 
