@@ -127,12 +127,12 @@ struct watched_monitor {
 	int64_t invited_at_ms;
 	bool is_failing; /* it has an outage that is going to wake, or has */
 
-	/* Parents: set by parents.c. */
-	/* Neighbours in verdicts.relatives, if it has parents or is an ancestor. */
-	struct watched_monitor *prev_relative, *next_relative;
-	struct watched_monitor **ancestor; /* valid while verdicts.parents_known */
+	/* Parents: set by ancestry.c and parents.c. */
+	struct watched_monitor *prev_outdated, *next_outdated; /* in verdicts.outdated */
+	struct dependency *dependencies;   /* from which its ancestors were found */
+	struct watched_monitor **ancestor; /* none while it is outdated */
 	int n_ancestors;
-	bool has_parents, is_ancestor;
+	bool has_parents;
 	bool listed; /* named in the alert of the parent that holds it back */
 
 	/* Maintenance: set by maintenance_now.c. */
@@ -284,9 +284,9 @@ struct verdicts {
 	int n_quorum_holders; /* over all monitors; counted by places.c */
 
 	bool started;
-	/* The monitors that have parents, and those that are ancestors of others. */
-	struct watched_monitor *relatives;
-	bool parents_known; /* false: parents.c determines the ancestors at the next use */
+	/* The monitors whose ancestors have to be found again, and the index of ancestry.c. */
+	struct watched_monitor *outdated;
+	struct dependents *dependents;
 	struct verdict_counts counts;
 	int64_t n_held; /* watches */
 	struct {
@@ -412,9 +412,6 @@ void bursts_sweep(struct verdicts *v, int64_t now_ms);
 void bursts_clear(struct verdicts *v);
 
 /* ---- parents.c */
-/* To be called when WD is new, or its monitor has changed, and before WD is removed. */
-void parents_update_monitor(struct watched_monitor *wd);
-void parents_leave(struct watched_monitor *wd);
 /* Before WD is evaluated: tells its watch whether parents hold its alerts back. */
 void parents_set_block(struct watched_monitor *wd, int64_t now_ms);
 /* The id of the ancestor whose outage holds back the alerts of WD; NULL: none is down. */

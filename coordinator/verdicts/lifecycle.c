@@ -10,7 +10,9 @@
 #include "coordinator/core/outage_times.h"
 #include "coordinator/core/shared_fault.h"
 #include "coordinator/registry/former.h"
+#include "coordinator/registry/receivers.h"
 #include "coordinator/verdicts/agreements.h"
+#include "coordinator/verdicts/ancestry.h"
 #include "coordinator/verdicts/backfill.h"
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/browser_load.h"
@@ -49,7 +51,7 @@ static void watched_free(struct watched_monitor *wd)
 	wd->v->n_vacant -= wd->has_vacancy;
 	HASH_DEL(wd->v->watched, wd);
 	maintenance_now_remove_monitor(wd);
-	parents_leave(wd);
+	ancestry_leave(wd);
 	places_remove_monitor(wd);
 	hosts_remove_monitor(wd);
 	counts_remove_monitor(wd);
@@ -91,7 +93,7 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 
 	if (is_new)
 		wd = watched_new(v, &entry->m);
-	parents_update_monitor(wd);
+	ancestry_update_monitor(wd);
 	mass_flips_add_monitor(wd);
 	revised_record_edit(wd, &entry->m);
 	agreements_update_monitor(v, entry);
@@ -141,6 +143,7 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 	agreements_remove(v, &entry->m.id);
 	ledger_record_unwatched(v, &entry->m.id);
 	if (!wd) {
+		ancestry_remove_paused(v, &entry->m.id);
 		dismissal_end(v, &entry->m.id);
 		proofs_remove(v, &entry->m.id);
 		return;
@@ -309,7 +312,7 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 			maintenance_now_changed(v, object);
 		break;
 	case CHANGED_RECEIVERS:
-		v->parents_known = false; /* silent routes affect the ancestors */
+		ancestry_update_routes(v, ((const struct receivers *)object)->organization);
 		break;
 	case CHANGED_ORGANIZATION:
 	/* Renaming and purging affect only the history of a removed organization. */
@@ -410,7 +413,7 @@ void verdicts_start(struct verdicts *v)
 		wd->restarted_wall_s = wd->written_from_s;
 		wd->missed_windows = true;
 		revised_record_edit(wd, &entry->m);
-		parents_update_monitor(wd);
+		ancestry_update_monitor(wd);
 		mass_flips_add_monitor(wd);
 		seating_assign(wd, entry, true);
 		verdicts_hold(wd);

@@ -239,7 +239,7 @@ static void test_each_alone(void **state UNUSED)
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
-		struct verdicts v = {.parents_known = true};
+		struct verdicts v = {0};
 		struct watched_monitor wd = {.v = &v};
 		struct kit k;
 		json_t *list, *one;
