@@ -20,10 +20,12 @@ static uint64_t hash_receivers(const struct receivers *rc)
  * The hash includes all of the provider's receivers, because finding the routes that select one
  * organization is too slow for each review.
  */
-static uint64_t hash_configuration(const struct alerts *a, const struct receivers *rc)
+static uint64_t hash_configuration(
+	const struct alerts *a, const char *organization, const struct receivers *rc)
 {
-	const uint64_t parts[] = {notify_revision(a->notify), (uint64_t)a->delays.regional_ms,
-		(uint64_t)a->delays.wake_after_ms, hash_receivers(rc),
+	const uint64_t parts[] = {notify_revision(a->notify, organization),
+		(uint64_t)a->delays.regional_ms, (uint64_t)a->delays.wake_after_ms,
+		hash_receivers(rc),
 		hash_receivers(a->registry ? registry_receivers(a->registry, ORGANIZATION_DEFAULT)
 					   : NULL)};
 
@@ -48,7 +50,7 @@ const struct cached_routing *routing_cache_get(
 {
 	const struct receivers *rc =
 		a->registry ? registry_receivers(a->registry, organization) : NULL;
-	uint64_t source = hash_configuration(a, rc);
+	uint64_t source = hash_configuration(a, organization, rc);
 	struct cached_routing *c;
 
 	HASH_FIND_STR(a->routings, organization, c);

@@ -115,7 +115,7 @@ static void add_channel(void *arg, const struct channel_facts *facts)
 /* Changes with all that a count depends on. The hours of routes begin at full minutes. */
 static uint64_t source_of(const struct coordinator *c)
 {
-	return (registry_count_changes(c->registry) + notify_revision(c->notify)) << 32 |
+	return (registry_count_changes(c->registry) + notify_revision(c->notify, NULL)) << 32 |
 	       (uint32_t)(clock_wall_ms() / MINUTE_MS);
 }
 

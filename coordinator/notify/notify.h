@@ -128,8 +128,9 @@ void notify_each_operator_channel(
 /* A hash of the destination of CHANNEL's messages to people; 0: it is unknown, or the receiver is a
  * program. */
 uint32_t notify_address(const struct notify *notify, const char *channel);
-/* A number that changes with each notify_configure(), and when the address of any channel changes. */
-uint64_t notify_revision(const struct notify *notify);
+/* A number that changes with each notify_configure(), and when the address changes of a channel
+ * that can get the alerts of ORGANIZATION (NULL: of any channel). */
+uint64_t notify_revision(const struct notify *notify, const char *organization);
 
 /* Called when CHANNEL has delivered nothing for some minutes, or has stopped, because of WHY. WHY is NULL
  * when it has recovered. */

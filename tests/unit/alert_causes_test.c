@@ -51,7 +51,7 @@ int64_t notify_failed_wall_ms(const struct notify *n UNUSED, const char *channel
 	return 0;
 }
 
-uint64_t notify_revision(const struct notify *n UNUSED)
+uint64_t notify_revision(const struct notify *n UNUSED, const char *organization UNUSED)
 {
 	return 0;
 }

@@ -95,7 +95,7 @@ bool notify_hurry(struct notify *n UNUSED, const char *channel, const char *aler
 	return true;
 }
 
-uint64_t notify_revision(const struct notify *n UNUSED)
+uint64_t notify_revision(const struct notify *n UNUSED, const char *organization UNUSED)
 {
 	return revision;
 }

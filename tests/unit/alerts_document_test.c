@@ -42,7 +42,7 @@ uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSE
 	return 0;
 }
 
-uint64_t notify_revision(const struct notify *n UNUSED)
+uint64_t notify_revision(const struct notify *n UNUSED, const char *organization UNUSED)
 {
 	return 0;
 }

@@ -347,7 +347,7 @@ json_t *unknown_organizations_list(const struct notify *notify UNUSED)
 	return json_array();
 }
 
-uint64_t notify_revision(const struct notify *n UNUSED)
+uint64_t notify_revision(const struct notify *n UNUSED, const char *organization UNUSED)
 {
 	return 0;
 }

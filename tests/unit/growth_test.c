@@ -2,7 +2,8 @@
 /* What is done for one customer takes no more work when there are many others. */
 #include "tests/unit/provider_kit.h"
 
-#include "coordinator/alerts/internal.h"
+#include "coordinator/alerts/routing_cache.h"
+#include "coordinator/notify/notify_internal.h"
 #include "coordinator/registry/emptied.h"
 #include "coordinator/registry/label_routes.h"
 #include "coordinator/registry/maintenance.h"
@@ -318,6 +319,47 @@ static void test_monitors_are_visited_only_when_a_pause_ends(void **state)
 	}
 }
 
+/* Gives ORGANIZATION one chat. The outbox borrows CONF. */
+static void set_chat(
+	struct coordinator_kit *k, const char *organization, int room, struct channel_conf *conf)
+{
+	json_t *channel = parsed("{'name': 'chat', 'slack': 'https://127.0.0.1/%d'}", room);
+	struct problems p = {0};
+
+	assert_int_equal(notify_decode_draft(k->c.registry, organization, channel, conf, &p), 0);
+	notify_configure_for(k->c.notify, organization, conf, 1);
+	json_decref(channel);
+}
+
+/* A bit for each of two customers whose routing is new. All its alerts are then planned again. */
+static unsigned rebuilt_routings(struct coordinator_kit *k)
+{
+	uint64_t known = k->c.alerts->n_routings;
+	unsigned first = routing_cache_get(k->c.alerts, "customer-0", 0)->number > known;
+
+	return first | (routing_cache_get(k->c.alerts, "customer-1", 0)->number > known) << 1;
+}
+
+static void test_new_address_plans_only_the_alerts_that_can_reach_it(void **state)
+{
+	struct coordinator_kit *k = *state;
+	struct channel_conf conf[4];
+
+	set_chat(k, "customer-1", 1, &conf[0]);
+	set_chat(k, ORGANIZATION_DEFAULT, 2, &conf[1]);
+	assert_int_equal(rebuilt_routings(k), 3);
+	set_chat(k, "customer-1", 3, &conf[2]);
+	assert_int_equal(rebuilt_routings(k), 2);
+	set_chat(k, ORGANIZATION_DEFAULT, 4, &conf[3]);
+	assert_int_equal(rebuilt_routings(k), 3);
+	notify_configure(k->c.notify, NULL, 0);
+	assert_int_equal(rebuilt_routings(k), 3);
+	notify_configure_for(k->c.notify, "customer-1", NULL, 0);
+	notify_configure_for(k->c.notify, ORGANIZATION_DEFAULT, NULL, 0);
+	for (size_t i = 0; i < ARRAY_LEN(conf); i++)
+		schema_clear(&channel_conf_schema, &conf[i]);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -341,6 +383,9 @@ int main(void)
 			provider_setup, provider_teardown),
 		cmocka_unit_test_setup_teardown(test_monitors_are_visited_only_when_a_pause_ends,
 			provider_setup, provider_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_new_address_plans_only_the_alerts_that_can_reach_it, provider_setup,
+			provider_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
