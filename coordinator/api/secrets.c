@@ -9,7 +9,10 @@
 #include "coordinator/api/warnings/review.h"
 #include "coordinator/registry/leftovers.h"
 #include "coordinator/registry/references.h"
+#include "coordinator/registry/secret_fitting.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "proto/base/task.h"
 #include "quorate/limits.h"
 
 #include <openssl/crypto.h>
@@ -151,18 +154,75 @@ static json_t *staged_json(struct api_request *r, const struct staged *staged)
 	return out;
 }
 
+/* FITTING may be NULL. */
+static void put_secret(struct api_request *r, bool dry_run, const struct secret_fitting *fitting)
+{
+	const struct put put = {.type = &secret_type,
+		.in = r->body,
+		.name = r->context,
+		.prepared = fitting,
+		.force = true};
+
+	if (dry_run)
+		object_dry_run(r, &put, staged_json);
+	else
+		object_put(r, &put, set_cb);
+}
+
+/* A request that sets a secret with too many users for one turn of the loop. */
+struct secret_request {
+	struct api_request *r;
+	struct task task;
+	struct secret_fitting *fitting;
+	bool dry_run;
+};
+
+static void secret_request_free(void *arg)
+{
+	struct secret_request *s = arg;
+
+	task_stop(&s->task);
+	secret_fitting_free(s->fitting);
+	free(s);
+}
+
+static bool fit_next(void *arg)
+{
+	struct secret_request *s = arg;
+	const struct secret_request own = *s;
+	struct api_request *r = s->r;
+	struct registry *registry = r->coordinator->registry;
+
+	api_still_working(r);
+	if (secret_fitting_step(s->fitting))
+		return true;
+	s->fitting = NULL;
+	if (name_secret(r)) { /* this frees S */
+		registry_set_author(registry, &(struct author){r->by, r->client_text, r->scope});
+		put_secret(r, own.dry_run, own.fitting);
+		registry_set_author(registry, NULL);
+	}
+	secret_fitting_free(own.fitting);
+	return false;
+}
+
 static void handle_secret_put(struct api_request *r)
 {
 	bool dry_run;
 
 	if (!query_bool(r, "dry_run", &dry_run) || !may_change_secrets(r) || !name_secret(r))
 		return;
-	const struct put put = {
-		.type = &secret_type, .in = r->body, .name = r->context, .force = true};
-	if (dry_run)
-		object_dry_run(r, &put, staged_json);
-	else
-		object_put(r, &put, set_cb);
+	struct secret_fitting *fitting = secret_fitting_new(
+		r->coordinator->registry, r->context, member_text(r->body, "value"));
+
+	if (!fitting) {
+		put_secret(r, dry_run, NULL);
+		return;
+	}
+	struct secret_request *s = api_keep(r, mem_alloc(sizeof(*s)), secret_request_free);
+
+	*s = (struct secret_request){.r = r, .fitting = fitting, .dry_run = dry_run};
+	api_start_task(r, &s->task, fit_next, s);
 }
 
 static void leftovers_deleted_cb(void *arg, enum store_error error)

@@ -27,9 +27,10 @@ struct personal {
 /* An object that is about to be stored. */
 struct draft {
 	struct registry *registry;
-	const char *scope; /* of the author, see registry_sees() */
-	const json_t *in;  /* as it was written */
-	const char *name;  /* see struct put */
+	const char *scope;    /* of the author, see registry_sees() */
+	const json_t *in;     /* as it was written */
+	const char *name;     /* see struct put */
+	const void *prepared; /* see struct put */
 	void *object;
 	const void *old; /* the version that it replaces; NULL: there is none */
 };

@@ -9,6 +9,7 @@
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
+#include "coordinator/registry/secret_fitting.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -19,6 +20,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define USERS_AT_ONCE 100 /* take a few milliseconds */
 
 // clang-format off
 static const struct field secret_fields[] = {
@@ -210,10 +213,95 @@ static void refuse_removal(struct registry *r, const void *secret, struct proble
 	staged_each_monitor(r, report_monitor_using_secret, name, p);
 }
 
+/* ---- a new value for many monitors */
+
+struct secret_fitting {
+	struct registry *registry;
+	struct secret secret; /* only the name, the organization and the value */
+	struct id last;       /* the monitor that was visited last */
+	json_t *stamps;       /* by id, for each monitor in which the value is valid */
+};
+
+struct stamping {
+	struct registry *registry;
+	uint64_t stamp;
+};
+
+static void stamp_credential(void *arg, const struct credential_place *at)
+{
+	struct stamping *s = arg;
+	const struct secret *secret = at->secret ? registry_secret(s->registry, at->secret) : NULL;
+
+	s->stamp =
+		s->stamp * 31 + (secret ? hash_text(secret->name) + (uint64_t)secret->revision : 0);
+}
+
+/* A number that changes with what M checks, and with the values of its secrets. */
+static json_int_t stamp_of(struct registry *r, const struct monitor *m)
+{
+	struct stamping s = {.registry = r, .stamp = (uint64_t)m->revision};
+
+	monitor_each_credential(m, "", stamp_credential, &s);
+	return (json_int_t)(s.stamp & INT64_MAX);
+}
+
+struct secret_fitting *secret_fitting_new(struct registry *r, const char *name, const char *value)
+{
+	const struct secret *old = registry_secret(r, name);
+
+	if (!old || !value || references_count(r, REFERENT_SECRET, old->name) <= USERS_AT_ONCE)
+		return NULL;
+	struct secret_fitting *f = mem_alloc(sizeof(*f));
+
+	*f = (struct secret_fitting){.registry = r,
+		.secret = {.name = mem_strdup(old->name),
+			.organization = mem_strdup(old->organization),
+			.value = (char *)(uintptr_t)value},
+		.stamps = json_object()};
+	return f;
+}
+
+bool secret_fitting_step(struct secret_fitting *f)
+{
+	struct registered *entry =
+		registry_next_monitor_in(f->registry, f->secret.organization, &f->last);
+	struct filling filling = {.registry = f->registry, .instead = &f->secret};
+	char id[ID_TEXT_SIZE];
+
+	if (!entry)
+		return false;
+	f->last = entry->m.id;
+	if (monitor_uses_secret(&entry->m, f->secret.name) &&
+		fits(&filling, &entry->m, "", &(struct problems){0}))
+		json_object_set_new(f->stamps, id_format(&f->last, id),
+			json_integer(stamp_of(f->registry, &entry->m)));
+	return true;
+}
+
+void secret_fitting_free(struct secret_fitting *f)
+{
+	if (!f)
+		return;
+	free(f->secret.name);
+	free(f->secret.organization);
+	json_decref(f->stamps);
+	free(f);
+}
+
+/* F may be NULL. */
+static bool is_known_to_fit(const struct secret_fitting *f, const struct monitor *m)
+{
+	char id[ID_TEXT_SIZE];
+	const json_t *stamp = f ? json_object_get(f->stamps, id_format(&m->id, id)) : NULL;
+
+	return stamp && json_integer_value(stamp) == stamp_of(f->registry, m);
+}
+
 /* ---- creation and removal */
 
 /* One error is enough: the value is wrong for all monitors that use it in the same way. */
-static void check_users(struct registry *r, const struct secret *secret, struct problems *p)
+static void check_users(struct registry *r, const struct secret *secret,
+	const struct secret_fitting *fitting, struct problems *p)
 {
 	struct filling filling = {.registry = r, .instead = secret};
 	struct monitor *oldest = NULL; /* the order of the references changes with every edit */
@@ -222,10 +310,12 @@ static void check_users(struct registry *r, const struct secret *secret, struct 
 	for (const struct reference *at = references_first(r, REFERENT_SECRET, secret->name);
 		at && !p->total; at = at->next) {
 		struct monitor *m = &at->entry->m;
+
+		if ((oldest && id_compare(&m->id, &oldest->id) > 0) || is_known_to_fit(fitting, m))
+			continue;
 		struct problems found = {0};
 
-		if ((oldest && id_compare(&m->id, &oldest->id) > 0) ||
-			fits(&filling, m, "", &found))
+		if (fits(&filling, m, "", &found))
 			continue;
 		oldest = m;
 		misfits = found;
@@ -269,7 +359,7 @@ static void check(const struct draft *d, struct problems *p)
 
 	secret->revision = old ? old->revision + 1 : 1;
 	secret->changed_wall_ms = old ? clock_wall_ms() : secret->created_wall_ms;
-	check_users(d->registry, secret, p);
+	check_users(d->registry, secret, d->prepared, p);
 }
 
 static void applied(struct registry *r, void *object, bool removed)

@@ -241,6 +241,7 @@ const struct staged *transaction_put(
 		.scope = t->scope,
 		.in = put->in,
 		.name = put->name,
+		.prepared = put->prepared,
 		.object = object_new(put->type)};
 	struct problems own = {0};
 

@@ -36,6 +36,8 @@ struct put {
 	/* Not in IN: the name of a secret, the organization of receivers, a key string. */
 	const char *name;
 	const char *path; /* the prefix of the paths of problems, "objectives[2]"; NULL: none */
+	/* For a secret: the struct secret_fitting of this name and value; may be NULL. */
+	const void *prepared;
 	const struct id *replaces; /* for a type without names; NULL: the object is new */
 	bool fresh;                /* an existing object of this name is a problem */
 	bool dry_run; /* for registry_put(): nothing is stored, and DONE is not called */
