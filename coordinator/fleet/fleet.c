@@ -323,13 +323,16 @@ static void probe_changed(struct fleet *f, const struct probe *probe)
  */
 static void secret_changed(struct fleet *f, const struct secret *secret)
 {
-	struct connected_probe *m, *next;
-
 	for (const struct reference *at =
 			references_first(f->c->registry, REFERENT_SECRET, secret->name);
 		at; at = at->next) {
-		HASH_ITER (hh, f->members, m, next) {
-			if (order_log_again(&m->orders, &at->entry->m.id))
+		const struct id *monitor = &at->entry->m.id;
+		uint32_t key;
+
+		for (int i = 0; (key = verdicts_voter_key(f->c->verdicts, monitor, i)); i++) {
+			struct connected_probe *m = fleet_find(f, key);
+
+			if (m && order_log_again(&m->orders, monitor))
 				fleet_wake(m);
 		}
 	}

@@ -193,6 +193,13 @@ bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint
 	return i >= 0;
 }
 
+uint32_t verdicts_voter_key(const struct verdicts *v, const struct id *monitor, int i)
+{
+	const struct watched_monitor *wd = verdicts_find(v, monitor);
+
+	return wd && i < wd->w->n_voters ? wd->w->voter[i].key : 0;
+}
+
 enum vote_outcome verdicts_handle_result(
 	struct verdicts *v, const struct probe *probe, const struct result *r, const char *text)
 {

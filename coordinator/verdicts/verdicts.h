@@ -56,6 +56,8 @@ void verdicts_record_self_test(struct verdicts *v, const struct probe *probe, bo
 /* The abilities of PROBE have become known, or have changed. */
 void verdicts_capabilities_changed(struct verdicts *v, const struct probe *probe);
 bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint32_t probe_key);
+/* The key of the voter number I of MONITOR; 0: it has no more. */
+uint32_t verdicts_voter_key(const struct verdicts *v, const struct id *monitor, int i);
 /* Takes a RESULT that has just arrived from PROBE. TEXT is its JSON, which is kept as evidence. A
  * result that was delayed does not vote. */
 enum vote_outcome verdicts_handle_result(struct verdicts *v, const struct probe *probe,

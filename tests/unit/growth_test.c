@@ -3,6 +3,7 @@
 #include "tests/unit/provider_kit.h"
 
 #include "coordinator/alerts/routing_cache.h"
+#include "coordinator/fleet/orders.h"
 #include "coordinator/notify/notify_internal.h"
 #include "coordinator/registry/emptied.h"
 #include "coordinator/registry/label_routes.h"
@@ -13,6 +14,8 @@
 #include "coordinator/reports/objectives_internal.h"
 #include "coordinator/statuspages/internal.h"
 #include "quorate/duration.h"
+
+#include <dlfcn.h>
 
 /* The names of the monitors in SCOPE after AFTER, by their last character. */
 static const char *walked(struct coordinator_kit *k, const char *scope, struct id after)
@@ -360,6 +363,34 @@ static void test_new_address_plans_only_the_alerts_that_can_reach_it(void **stat
 		schema_clear(&channel_conf_schema, &conf[i]);
 }
 
+static int n_orders_sought, n_orders_repeated;
+
+bool order_log_again(struct order_log *log, const struct id *monitor)
+{
+	__typeof__(order_log_again) *real = dlsym(RTLD_NEXT, "order_log_again");
+	bool found = real(log, monitor);
+
+	n_orders_sought++;
+	n_orders_repeated += found;
+	return found;
+}
+
+static void test_new_secret_is_offered_only_to_voters(void **state)
+{
+	struct coordinator_kit *k = *state;
+
+	for (int i = 0; i < 12; i++)
+		kit_add_probe(k, i);
+	provider_put(k, &secret_type, "customer-0/token", parsed("{'value': 'first value'}"));
+	provider_apply(k,
+		json_pack("{s:o}", "monitors",
+			provider_sites(json_array(), 0, 20,
+				", 'quorum': {'seats': 3}, 'request': {'headers': {'X-Token': {'secret': 'customer-0/token'}}}")));
+	provider_put(k, &secret_type, "customer-0/token", parsed("{'value': 'second value'}"));
+	assert_int_equal(n_orders_repeated, 3 * 20);
+	assert_int_equal(n_orders_sought, 3 * 20);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -386,6 +417,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			test_new_address_plans_only_the_alerts_that_can_reach_it, provider_setup,
 			provider_teardown),
+		cmocka_unit_test_setup_teardown(test_new_secret_is_offered_only_to_voters,
+			provider_setup, provider_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
