@@ -155,7 +155,7 @@ ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packa
 	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker e2e-candidate check-workflows check-chroot check-source-stage \
 	check-ubuntu-flags
 ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases operations-real operations-threads
-ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL=" "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
+ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL=" "bench-provider FULL=" "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
 # What every release passes besides CI, in parts of at most an hour on two cores.
 RELEASE_PARTS := $(addprefix release-,slow versions histories operations libraries hosts files load)
 ALL_release-slow       := "check-slow FULL= UBSAN="
@@ -165,7 +165,7 @@ ALL_release-operations := "operations SANITIZE=address UBSAN= RUNS=200" "operati
 ALL_release-libraries  := check-libraries "e2e TEST=loading_static" "lint LINT_NODES=20000"
 ALL_release-hosts      := e2e-upgrade e2e-journey check-source-stage check-ubuntu-flags
 ALL_release-files      := check-workflows e2e-candidate
-ALL_release-load       := cluster "bench-previous FULL="
+ALL_release-load       := cluster "bench-previous FULL=" "bench-provider FULL="
 ALL_release := $(foreach part,$(RELEASE_PARTS),$(ALL_$(part)))
 ALL_PARTS  := code hosts long bounds release $(RELEASE_PARTS)
 ALL_goals  := $(foreach part,$(or $(PART),code hosts long bounds),$(ALL_$(part)))

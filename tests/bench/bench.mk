@@ -7,7 +7,7 @@ MEASURED = $(PYTHON) tests/bench/page.py
 BENCH_PROGRAMS := $(call program,$(wildcard tests/bench/*.c))
 
 .PHONY: bench bench-checks bench-coordinator bench-capacity bench-small bench-previous bench-changes bench-dashboard bench-unusual bench-replay bench-outages bench-arena bench-learning bench-bounds bench-load bench-detect bench-churn \
-	bench-healthy bench-years bench-years-history
+	bench-healthy bench-years bench-years-history bench-provider
 
 $(BENCH_PROGRAMS): $(BUILD)/%: $(BUILD)/obj/%.o $(STATIC)
 	$(call link,$< $(USE_STATIC))
@@ -17,13 +17,15 @@ test-programs: $(BUILD)/tests/outages
 $(BUILD)/tests/bench/turns.so: tests/bench/preload/turns.c
 	$(Q)mkdir -p $(@D) && $(CC) -std=c11 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -o $@ $< -ldl
 
-bench: $(if $(filter coordinator capacity small healthy changes dashboard unusual replay outages arena learning years,$(T)),bench-$(T),bench-checks)
+bench: $(if $(filter coordinator provider capacity small healthy changes dashboard unusual replay outages arena learning years,$(T)),bench-$(T),bench-checks)
 bench-checks: all $(BENCH_PROGRAMS) | $(addprefix build/deps/peers-,basic more bench monitoring) \
 	$(if $(filter counted,$(BENCH)),build/deps/counted build/deps/peers-counted)
 	$(Q)BUILD=$(BUILD) BENCH=$(BENCH) $(if $(T)$(filter quick counted,$(BENCH)),,$(MEASURED)) \
 		$(PYTHON) tests/bench/$(if $(filter counted,$(BENCH)),counted,run).py $(T)
 bench-coordinator: all $(addprefix $(BUILD)/tests/bench/,played_probes result_floor turns.so)
 	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/coordinator.py
+bench-provider: all $(addprefix $(BUILD)/tests/bench/,played_probes turns.so)
+	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) ROUNDS=$(ROUNDS) $(PYTHON) tests/bench/provider.py
 bench-capacity: all $(addprefix $(BUILD)/tests/bench/,played_probes turns.so) | $(addprefix build/deps/peers-,basic servers)
 	$(Q)BUILD=$(BUILD) CASES='$(CASES)' $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/capacity.py
 bench-small: all $(BUILD)/tests/bench/played_probes | build/deps/small build/deps/peers-basic

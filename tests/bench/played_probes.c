@@ -11,6 +11,10 @@
  * SIGUSR1 all monitors are down, after SIGUSR2 they are up again. Once a second a line of JSON says what has
  * happened since the start. At the end there is a line for each probe, with the numbers of all results that the
  * coordinator said it has stored.
+ *
+ * After SIGHUP, the file that the variable FAILING names says which single monitors are down. Each line is a target, or
+ * the beginning of many. A monitor that this changes has an extra result: at once if its whole target is listed, and
+ * otherwise within SPREAD_MS. With FAILING, a new monitor also has its first result within FIRST_MS.
  */
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -34,6 +38,9 @@
 #define POLL_TIMEOUT_MS   (ORDERS_HOLD_MS + 10000)
 #define RESULT_MAX_BYTES  450
 #define CHECK_MAX_MS      100 /* more than a result's duration_ms and age_ms together */
+#define SPREAD_MS         10000
+#define FIRST_MS          3000
+#define FAILING_MAX       512
 
 struct played_probe;
 
@@ -41,6 +48,8 @@ struct played_probe;
 struct target {
 	char id[ID_TEXT_SIZE];
 	json_int_t revision, assignment;
+	char *address; /* the monitor's `target` */
+	bool down;     /* by the file FAILING */
 	struct played_probe *probe;
 	int place; /* in the probe's array */
 	/* The confirmation burst under way: its next round is due when the timer ends. */
@@ -176,6 +185,7 @@ static void drop_target(struct played_probe *p, const char *id)
 	leave_slot(t);
 	leave_due(t);
 	timer_clear(&t->round_due);
+	free(t->address);
 	free(t);
 }
 
@@ -234,8 +244,8 @@ static char *write_result(
 			    t->id, (long long)t->revision, (long long)t->assignment, number,
 			    (long long)p->sequence,
 			    time_format(clock_wall_ms() - 42 - us / 20, started), us / 20,
-			    all.down ? down : up, 290 + us, 8630 + us, 12997 + us, 130 + us,
-			    42328 + us);
+			    all.down || t->down ? down : up, 290 + us, 8630 + us, 12997 + us,
+			    130 + us, 42328 + us);
 }
 
 /* The next result that P has to tell; *ROUND is 0 for a scheduled check. NULL: there is none. */
@@ -303,12 +313,25 @@ static void say_report(struct played_probe *p)
 
 /* ---- what a probe is told */
 
+/* An extra scheduled result, unless a confirmation is about to give one. */
+static void add_result(struct target *t, uint64_t within_ms)
+{
+	if (t->rounds_left > 0)
+		return;
+	t->round = 0;
+	t->rounds_left = 1;
+	timer_set(&t->round_due, (int64_t)(hash_text(t->id) % within_ms));
+}
+
 static void take_assignment(struct played_probe *p, const json_t *assignment)
 {
 	const json_t *m = json_object_get(assignment, "monitor");
 	struct target *t = target_of(p, json_string_value(json_object_get(m, "id")));
 
 	t->revision = json_integer_value(json_object_get(m, "revision"));
+	if (!t->address && getenv("FAILING"))
+		add_result(t, FIRST_MS);
+	mem_set(&t->address, json_string_value(json_object_get(m, "target")));
 	t->assignment = json_integer_value(json_object_get(assignment, "assignment"));
 	schedule(t, json_integer_value(json_object_get(assignment, "next_in_ms")));
 }
@@ -459,8 +482,42 @@ static void tick_cb(void *arg UNUSED)
 	timer_set(&all.tick, TICK_MS);
 }
 
+/* LINE is the line of the file FAILING that selects T, or NULL. */
+static void set_down(struct target *t, const char *line)
+{
+	if (t->down == (line != NULL))
+		return;
+	t->down = line != NULL;
+	add_result(t, line && strcmp(line, t->address) == 0 ? 1 : SPREAD_MS);
+}
+
+static void read_failing(void)
+{
+	static char lines[FAILING_MAX][128];
+	FILE *file = getenv("FAILING") ? fopen(getenv("FAILING"), "r") : NULL;
+	int n = 0;
+
+	ensure(file);
+	while (n < FAILING_MAX && fscanf(file, "%127s", lines[n]) == 1)
+		n++;
+	fclose(file);
+	for (const struct played_probe *p = all.probes; p < all.probes + all.n_probes; p++)
+		for (int i = 0; i < p->n_targets; i++) {
+			struct target *t = p->targets[i];
+			int k = 0;
+
+			while (k < n && strncmp(t->address, lines[k], strlen(lines[k])) != 0)
+				k++;
+			set_down(t, k < n ? lines[k] : NULL);
+		}
+}
+
 static void signal_cb(void *arg UNUSED, int number)
 {
+	if (number == SIGHUP) {
+		read_failing();
+		return;
+	}
 	all.down = number == SIGUSR1;
 	if (number == SIGTERM)
 		loop_stop(all.loop);
@@ -481,7 +538,7 @@ static void read_probes(void)
 
 int main(int argc, char **argv)
 {
-	static const int signals[] = {SIGUSR1, SIGUSR2, SIGTERM};
+	static const int signals[] = {SIGUSR1, SIGUSR2, SIGHUP, SIGTERM};
 	struct loop_signal watch[ARRAY_LEN(signals)] = {0};
 
 	if (argc != 4)
