@@ -126,10 +126,22 @@ static void require_recheck(struct watched_monitor *wd, const struct mass *mass,
 	verdicts_evaluate(wd);
 }
 
+/* The watches that F counts; AFTER NULL: the first. */
+static struct watched_monitor *next_watch_of(
+	struct verdicts *v, const struct mass_flips *f, const struct watched_monitor *after)
+{
+	const struct registered *e = after ? after->entry : NULL;
+	struct watched_monitor *wd = NULL;
+
+	if (!f->organization[0])
+		return after ? after->hh.next : v->watched;
+	while (!wd && (e = registry_follow_monitor_in(v->c->registry, f->organization, e)))
+		wd = verdicts_find(v, &e->m.id);
+	return wd;
+}
+
 static void begin_mass_flip(struct verdicts *v, struct mass_flips *f, int changed, int64_t now_ms)
 {
-	struct watched_monitor *wd, *next;
-
 	f->since_ms = now_ms;
 	f->mass = (struct mass){
 		.id = id_new(),
@@ -141,9 +153,8 @@ static void begin_mass_flip(struct verdicts *v, struct mass_flips *f, int change
 	log_warning(
 		"verdicts.mass_flip of=%s changed=%d monitors=%d detail=\"each is checked again before anyone is notified\"",
 		f->organization[0] ? log_quote(f->organization) : "all", changed, f->enabled);
-	HASH_ITER (hh, v->watched, wd, next)
-		if (wd->w->turning &&
-			(!f->organization[0] || strcmp(organization_of(wd), f->organization) == 0))
+	for (struct watched_monitor *wd = NULL; (wd = next_watch_of(v, f, wd));)
+		if (wd->w->turning)
 			require_recheck(wd, &f->mass, now_ms);
 }
 

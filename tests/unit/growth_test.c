@@ -391,6 +391,41 @@ static void test_new_secret_is_offered_only_to_voters(void **state)
 	assert_int_equal(n_orders_sought, 3 * 20);
 }
 
+/* The work until the change of the last of 20 monitors has begun a mass flip in their organization. */
+static size_t mass_flip_work(struct coordinator_kit *k, int customer)
+{
+	for (int i = 0; i < MASS_FLIP_MONITORS_MIN; i++) {
+		struct watched_monitor *wd =
+			verdicts_find(k->c.verdicts, &provider_site(k, customer, i)->m.id);
+
+		wd->w->turning = true;
+		wd->w->held = false;
+		wd->turned_at_ms = clock_now_ms() - HOUR_MS;
+		compared = 0;
+		mass_flips_update(wd, false, clock_now_ms());
+	}
+	size_t work = compared;
+
+	for (int i = 0; i < MASS_FLIP_MONITORS_MIN; i++)
+		assert_false(id_is_zero(
+			&verdicts_find(k->c.verdicts, &provider_site(k, customer, i)->m.id)
+				 ->mass.id));
+	return work;
+}
+
+static void test_mass_flip_of_a_customer_visits_its_own_monitors(void **state)
+{
+	struct coordinator_kit *k = *state;
+
+	provider_add(k, 0, 19, MASS_FLIP_MONITORS_MIN);
+	size_t first = mass_flip_work(k, 0);
+	struct watched_monitor *other = verdicts_find(k->c.verdicts, &provider_site(k, 2, 0)->m.id);
+
+	other->w->turning = true;
+	assert_int_equal(mass_flip_work(k, 1), first);
+	assert_true(id_is_zero(&other->mass.id));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -419,6 +454,9 @@ int main(void)
 			provider_teardown),
 		cmocka_unit_test_setup_teardown(test_new_secret_is_offered_only_to_voters,
 			provider_setup, provider_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_mass_flip_of_a_customer_visits_its_own_monitors, provider_setup,
+			provider_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
