@@ -26,7 +26,8 @@ char *change_lists_key(const json_t *change)
 	return key;
 }
 
-void change_lists_keep_common(json_t *into, const json_t *other)
+/* Removes from INTO the values that are not true of OTHER, which has the same key. */
+static void keep_common(json_t *into, const json_t *other)
 {
 	static const char *const members[] = {"from", "host"};
 
@@ -74,7 +75,7 @@ static void add_voter(json_t *by_key, const struct regional_changes *voter, bool
 			json_object_set_new(combined, "regions", json_array());
 			json_object_set_new(by_key, key, combined);
 		} else if (combined && !creates) {
-			change_lists_keep_common(combined, change);
+			keep_common(combined, change);
 			keep_least_time(combined, change);
 			add_region(combined, voter->region);
 		}

@@ -23,7 +23,5 @@ json_t *change_lists_combine(const struct regional_changes *voters, size_t n, si
  * between regions or monitors. The caller frees it.
  */
 char *change_lists_key(const json_t *change);
-/* Removes from INTO the values that are not true of OTHER, which has the same key. */
-void change_lists_keep_common(json_t *into, const json_t *other);
 
 #endif

@@ -14,6 +14,7 @@
 #include "proto/base/text.h"
 #include "quorate/attr.h"
 
+#include <dlfcn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -512,6 +513,60 @@ static void a_long_list_says_how_many_more(void **state)
 	free(body);
 }
 
+static int n_blocks_parsed;
+
+json_t *json_block_load(const struct json_block *b)
+{
+	__typeof__(json_block_load) *real = dlsym(RTLD_NEXT, "json_block_load");
+
+	n_blocks_parsed += b->text != NULL;
+	return real(b);
+}
+
+/* All have moved to one address, from different ones. Half of them have another change too. */
+static void only_the_changes_that_are_stated_are_parsed(void **state UNUSED)
+{
+	static const char body[] =
+		"{\"type\":\"alert.opened\",\"data\":{\"kind\":\"down\",\"state\":\"open\"}}";
+	static struct digest_facts facts[ITEMS_MAX];
+	static struct digest_item items[ITEMS_MAX];
+
+	for (int i = 0; i < ITEMS_MAX; i++) {
+		json_t *event = json_loads(body, 0, NULL), *changes = json_array();
+		const char *to[] = {i % 2 ? "192.0.2.7" : NULL, "192.0.2.9", "192.0.2.9"};
+
+		for (size_t k = 0; k < ARRAY_LEN(to); k++)
+			if (to[k])
+				json_array_append_new(changes,
+					json_pack("{s:s, s:o, s:s, s:s, s:[s]}", "what", "address",
+						"from",
+						json_sprintf("192.0.2.%d", k == 0 ? 1 : i % 200),
+						"to", to[k], "host", "a.example", "regions",
+						"tokyo"));
+		json_object_set_new(json_object_get(event, "data"), "changes", changes);
+		digest_facts_read(kit_event(event), &facts[i]);
+		items[i] = (struct digest_item){&facts[i], &facts[i], body, false, i, false};
+		json_decref(event);
+	}
+	n_blocks_parsed = 0;
+	char *text = digest_compose(items, ITEMS_MAX, &(struct digest_frame){.id = "1"});
+	json_t *digest = json_loads(text, 0, NULL);
+	const json_t *shared = value_at(digest, "data.changes"), *most = json_array_get(shared, 0),
+		     *second = json_array_get(shared, 1);
+
+	assert_int_equal(value_int(most, "alerts", 0), ITEMS_MAX);
+	assert_string_equal(value_text(most, "from", "-"), "-");
+	assert_string_equal(value_text(most, "host", "-"), "a.example");
+	assert_null(json_object_get(most, "regions"));
+	assert_int_equal(value_int(second, "alerts", 0), ITEMS_MAX / 2);
+	assert_string_equal(value_text(second, "from", "-"), "192.0.2.1");
+	assert_in_range(n_blocks_parsed, 0, 2);
+	for (int i = 0; i < ITEMS_MAX; i++)
+		digest_facts_clear(&facts[i]);
+	json_decref(digest);
+	free(text);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -529,6 +584,7 @@ int main(void)
 		cmocka_unit_test(a_pause_is_no_recovery),
 		cmocka_unit_test(an_accepted_value_is_a_regular_end),
 		cmocka_unit_test(a_long_list_says_how_many_more),
+		cmocka_unit_test(only_the_changes_that_are_stated_are_parsed),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

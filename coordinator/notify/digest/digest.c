@@ -100,7 +100,7 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 	out->organization = mem_strdup(alert->organization ? alert->organization : "");
 	read_cause(alert, out);
 	if (alert->state != ALERT_CLOSED) {
-		json_block_copy(&out->changes, &alert->changes);
+		shared_changes_read(alert, out);
 		shared_path_read(alert, out);
 	}
 	if (out->event == DIGEST_OPENED || (out->is_outage && out->event == DIGEST_CHANGED))
@@ -110,7 +110,7 @@ void digest_facts_read(const struct alert_event *message, struct digest_facts *o
 void digest_facts_clear(struct digest_facts *facts)
 {
 	traits_clear(&facts->traits);
-	json_block_set(&facts->changes, NULL);
+	shared_changes_clear(facts);
 	for (int language = 0; language < NOTIFICATION_LANGUAGES; language++)
 		mem_set(&facts->path_end[language], NULL);
 	free(facts->organization);

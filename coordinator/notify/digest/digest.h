@@ -38,6 +38,7 @@ struct digest_facts {
 	char *reason;              /* equal for alerts that a message describes in the same words */
 	char *cause;               /* equal for alerts with the same host and reason */
 	struct json_block changes; /* those of an alert that is not closed */
+	struct list change_keys;   /* what is compared of each; see shared_changes.c */
 	char *path_end[NOTIFICATION_LANGUAGES]; /* the same for its trace; NULL: it has none */
 	struct traits traits;                   /* only those of DIGEST_OPENED are read */
 };

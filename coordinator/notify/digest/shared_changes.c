@@ -3,73 +3,130 @@
 
 #include "coordinator/explain/change_lists.h"
 #include "coordinator/explain/change_words.h"
+#include "proto/base/mem.h"
 #include "proto/base/member.h"
-#include "proto/base/text.h"
 
 #include <stdlib.h>
+#include <string.h>
+#include <uthash.h>
 
 #define SHARED_MAX 2
 
-/* Counts CHANGE in BY_KEY, and keeps only what is true of all alerts with its key. */
-static void count_change(json_t *by_key, json_t *change, size_t alert)
+/* This is read when a message is queued, because parsing the changes of thousands of alerts for
+ * their digest would hold the event loop. */
+struct change_key {
+	char *text;
+	uint64_t from_hash, host_hash;
+};
+
+void shared_changes_read(const struct alert *alert, struct digest_facts *out)
+{
+	json_t *changes = json_block_load(&alert->changes), *change;
+	size_t n = json_array_size(changes), i;
+	struct change_key *keys = n > 0 ? mem_array(n, sizeof(*keys)) : NULL;
+
+	for (i = 0; i < n; i++) {
+		change = json_array_get(changes, i);
+		keys[i] = (struct change_key){change_lists_key(change),
+			hash_text(member_text_or_empty(change, "from")),
+			hash_text(member_text_or_empty(change, "host"))};
+	}
+	out->change_keys = (struct list){keys, n};
+	json_block_copy(&out->changes, &alert->changes);
+	json_decref(changes);
+}
+
+void shared_changes_clear(struct digest_facts *facts)
+{
+	for (size_t i = 0; i < facts->change_keys.n; i++)
+		free(((struct change_key *)facts->change_keys.item)[i].text);
+	free(facts->change_keys.item);
+	facts->change_keys = (struct list){0};
+	json_block_set(&facts->changes, NULL);
+}
+
+/* The alerts that have a change with one key. */
+struct change_count {
+	const struct digest_facts *first; /* the first of them */
+	size_t position;                  /* of the change in that alert */
+	size_t alerts, last_alert;
+	bool is_from_mixed, is_host_mixed;
+	UT_hash_handle hh;
+};
+
+static void count_change(struct change_count **counts, const struct digest_facts *facts,
+	size_t position, size_t alert)
+{
+	const struct change_key *key = (const struct change_key *)facts->change_keys.item +
+				       position,
+				*first;
+	struct change_count *count;
+
+	HASH_FIND_STR(*counts, key->text, count);
+	if (!count) {
+		count = mem_alloc(sizeof(*count));
+		*count = (struct change_count){.first = facts, .position = position};
+		HASH_ADD_KEYPTR(hh, *counts, key->text, strlen(key->text), count);
+	} else if (count->last_alert == alert) {
+		return; /* two hosts of one redirect chain have changed alike */
+	}
+	first = (const struct change_key *)count->first->change_keys.item + count->position;
+	count->is_from_mixed |= key->from_hash != first->from_hash;
+	count->is_host_mixed |= key->host_hash != first->host_hash;
+	count->alerts++;
+	count->last_alert = alert;
+}
+
+/* The most frequent change that at least LEAST alerts have, or NULL. */
+static struct change_count *most_frequent(struct change_count *counts, size_t least)
+{
+	struct change_count *best = NULL;
+
+	for (struct change_count *count = counts; count; count = count->hh.next)
+		if (count->alerts >= (best ? best->alerts + 1 : least))
+			best = count;
+	return best;
+}
+
+/* Keeps only what is true of all alerts with the change. A new reference. */
+static json_t *describe_change(const struct change_count *count, size_t n)
 {
 	static const char *const of_one_alert[] = {
 		"regions", "all_regions", "from_us", "to_us", "timed_out", "before_ms"};
-	char *key = change_lists_key(change);
-	json_t *shared = json_object_get(by_key, key);
+	json_t *changes = json_block_load(&count->first->changes),
+	       *change = json_incref(json_array_get(changes, count->position));
 
-	if (!shared) {
-		json_object_set(by_key, key, shared = change);
-	} else if (value_int(shared, "last_alert", -1) != (int64_t)alert) {
-		change_lists_keep_common(shared, change);
-		for (size_t i = 0; i < ARRAY_LEN(of_one_alert); i++)
-			json_object_del(shared, of_one_alert[i]);
-	} else {
-		shared = NULL; /* two hosts of one redirect chain have changed alike */
-	}
-	json_object_set_new(shared, "alerts", json_integer(value_int(shared, "alerts", 0) + 1));
-	json_object_set_new(shared, "last_alert", json_integer((json_int_t)alert));
-	free(key);
-}
-
-/* Removes and returns the most frequent change that at least LEAST alerts have, or NULL. */
-static json_t *pop_most_frequent(json_t *by_key, int64_t least)
-{
-	const char *key, *best = NULL;
-	json_t *change;
-
-	json_object_foreach (by_key, key, change)
-		if (value_int(change, "alerts", 0) >= least) {
-			best = key;
-			least = value_int(change, "alerts", 0) + 1;
-		}
-	if (!best)
-		return NULL;
-	change = json_incref(json_object_get(by_key, best));
-	json_object_del(by_key, best);
+	json_decref(changes);
+	if (count->is_from_mixed)
+		json_object_del(change, "from");
+	if (count->is_host_mixed)
+		json_object_del(change, "host");
+	for (size_t i = 0; count->alerts > 1 && i < ARRAY_LEN(of_one_alert); i++)
+		json_object_del(change, of_one_alert[i]);
+	json_object_set_new(change, "alerts", json_integer((json_int_t)count->alerts));
+	json_object_set_new(change, "of", json_integer((json_int_t)n));
+	change_words_set(change, NOTIFICATION_ENGLISH);
 	return change;
 }
 
 void shared_changes_add(json_t *data, const struct digest_item *items, size_t n)
 {
-	json_t *by_key = json_object(), *out = json_array(), *change;
-	size_t k;
+	struct change_count *counts = NULL, *count, *next;
+	json_t *out = json_array();
 
-	for (size_t i = 0; i < n; i++) {
-		json_t *changes = json_block_load(&items[i].last->changes);
-		json_array_foreach (changes, k, change)
-			count_change(by_key, change, i);
-		json_decref(changes);
-	}
+	for (size_t i = 0; i < n; i++)
+		for (size_t k = 0; k < items[i].last->change_keys.n; k++)
+			count_change(&counts, items[i].last, k, i);
 	while (json_array_size(out) < SHARED_MAX &&
-		(change = pop_most_frequent(by_key, n > 1 ? 2 : 1))) {
-		json_object_del(change, "last_alert");
-		json_object_set_new(change, "of", json_integer((json_int_t)n));
-		change_words_set(change, NOTIFICATION_ENGLISH);
-		json_array_append_new(out, change);
+		(count = most_frequent(counts, n > 1 ? 2 : 1))) {
+		json_array_append_new(out, describe_change(count, n));
+		count->alerts = 0;
 	}
 	if (json_array_size(out) > 0)
 		json_object_set(data, "changes", out);
 	json_decref(out);
-	json_decref(by_key);
+	HASH_ITER (hh, counts, count, next) {
+		HASH_DEL(counts, count);
+		free(count);
+	}
 }
