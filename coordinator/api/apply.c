@@ -644,12 +644,55 @@ static void handle_apply(struct api_request *r)
 	resume(a);
 }
 
+/* OMISSIONS may be NULL. */
+static void reply_export(
+	struct api_request *r, const char *scope, bool redacts_people, struct omissions *omissions)
+{
+	json_t *out = registry_export(r->coordinator->registry, scope);
+
+	if (redacts_people)
+		people_redact(json_object_get(out, "people"));
+	if (omissions)
+		json_object_set_new(
+			out, "omissions", omissions_list(omissions, r->coordinator, scope));
+	api_reply_json(r, 200, out);
+}
+
+/* An export with omissions, for which each monitor has to be examined. */
+struct export_request {
+	struct api_request *r;
+	char *scope;
+	bool redacts_people;
+	struct task task;
+	struct omissions omissions;
+};
+
+static void export_request_free(void *arg)
+{
+	struct export_request *e = arg;
+
+	task_stop(&e->task);
+	omissions_clear(&e->omissions);
+	free(e->scope);
+	free(e);
+}
+
+static bool export_step(void *arg)
+{
+	struct export_request *e = arg;
+
+	api_still_working(e->r);
+	if (omissions_step(&e->omissions, e->r->coordinator, e->scope))
+		return true;
+	reply_export(e->r, e->scope, e->redacts_people, &e->omissions);
+	return false;
+}
+
 static void handle_export(struct api_request *r)
 {
 	const char *organization = api_query(r, "organization"),
 		   *scope = organization ? organization : caller_scope(r);
-	bool omissions = false;
-	json_t *out;
+	bool omissions = false, redacts_people = r->key->rights < ROLE_EDITOR;
 
 	if (!query_bool(r, "omissions", &omissions))
 		return;
@@ -658,12 +701,15 @@ static void handle_export(struct api_request *r)
 		api_reply_json(r, 200, json_object());
 		return;
 	}
-	out = registry_export(r->coordinator->registry, scope);
-	if (r->key->rights < ROLE_EDITOR)
-		people_redact(json_object_get(out, "people"));
-	if (omissions)
-		json_object_set_new(out, "omissions", omissions_list(r->coordinator, scope));
-	api_reply_json(r, 200, out);
+	if (!omissions) {
+		reply_export(r, scope, redacts_people, NULL);
+		return;
+	}
+	struct export_request *e = api_keep(r, mem_alloc(sizeof(*e)), export_request_free);
+
+	*e = (struct export_request){
+		.r = r, .scope = mem_strdup(scope), .redacts_people = redacts_people};
+	api_start_task(r, &e->task, export_step, e);
 }
 
 static const struct route routes[] = {

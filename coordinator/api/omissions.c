@@ -110,15 +110,31 @@ static void add_page(json_t *found, struct coordinator *c, const struct status_p
 	json_decref(subscribers);
 }
 
-json_t *omissions_list(struct coordinator *c, const char *scope)
+bool omissions_step(struct omissions *o, struct coordinator *c, const char *scope)
+{
+	const struct registered *entry = registry_next_monitor_in(c->registry, scope, &o->last);
+
+	if (!o->found)
+		o->found = json_object();
+	if (!entry)
+		return false;
+	o->last = entry->m.id;
+	if (registry_owns(scope, entry->m.organization))
+		add_monitor(o->found, c->registry, entry);
+	return true;
+}
+
+void omissions_clear(struct omissions *o)
+{
+	json_decref(o->found);
+}
+
+json_t *omissions_list(struct omissions *o, struct coordinator *c, const char *scope)
 {
 	struct registry *r = c->registry;
-	json_t *found = json_object(), *list = json_array(), *entry;
+	json_t *found = o->found, *list = json_array(), *entry;
 	const char *what;
 
-	OBJECTS_FOREACH (r, &monitor_type, const struct registered, monitor)
-		if (registry_owns(scope, monitor->m.organization))
-			add_monitor(found, c->registry, monitor);
 	OBJECTS_FOREACH (r, &status_page_type, const struct status_page, page)
 		if (registry_owns(scope, page->organization))
 			add_page(found, c, page);
@@ -132,6 +148,5 @@ json_t *omissions_list(struct coordinator *c, const char *scope)
 			add_type(found, r, *type, scope);
 	json_object_foreach (found, what, entry)
 		json_array_append(list, entry);
-	json_decref(found);
 	return list;
 }

@@ -7,7 +7,15 @@
 
 #include <jansson.h>
 
-/* [{"what", "count", "names"}] for the export of SCOPE, see registry_sees(). A new reference. */
-json_t *omissions_list(struct coordinator *c, const char *scope);
+/* Zeroed at first. omissions_step() examines the monitors, which is most of the work. */
+struct omissions {
+	json_t *found;
+	struct id last; /* the monitor that was examined last */
+};
+/* Examines one monitor for the export of SCOPE, see registry_sees(). False: none is left. */
+bool omissions_step(struct omissions *o, struct coordinator *c, const char *scope);
+/* After the last step: [{"what", "count", "names"}], as a new reference. */
+json_t *omissions_list(struct omissions *o, struct coordinator *c, const char *scope);
+void omissions_clear(struct omissions *o);
 
 #endif
