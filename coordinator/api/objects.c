@@ -47,7 +47,7 @@ static void check(
 	if (type == &receivers_type)
 		notify_check_receivers(d->registry, receivers, p);
 	else if (type == &secret_type)
-		notify_check_secret(d->registry, secret->name, secret->value, p);
+		notify_check_secret(d->registry, secret, p);
 	else if (type == &status_page_type)
 		statuspages_check_host(arg, d->object, d->old, p);
 	if (type == &status_page_type)

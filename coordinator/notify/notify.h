@@ -47,6 +47,7 @@ const char *notify_part_of(const json_t *data);
 
 struct notify;
 struct registry;
+struct secret;
 struct secret_urls;
 /* The dependencies of the outbox. All are borrowed until notify_close(). */
 struct notify_setup {
@@ -89,9 +90,9 @@ void notify_check_receivers(
 	struct registry *registry, const struct receivers *receivers, struct problems *p);
 /* Whether CHANNEL, as an organization writes it, refers to the secret NAME of that organization. */
 bool notify_channel_uses_secret(const json_t *channel, const char *name);
-/* Adds an error for a channel that would become unusable if the secret NAME had VALUE. */
+/* Adds an error for a channel that would become unusable with the value of SECRET. */
 void notify_check_secret(
-	struct registry *registry, const char *name, const char *value, struct problems *p);
+	struct registry *registry, const struct secret *secret, struct problems *p);
 
 /* The messages of one event that is being committed. */
 struct notify_posting;

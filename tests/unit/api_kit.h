@@ -324,8 +324,8 @@ void notify_check_receivers(
 {
 }
 
-void notify_check_secret(struct registry *r UNUSED, const char *name UNUSED,
-	const char *value UNUSED, struct problems *p UNUSED)
+void notify_check_secret(
+	struct registry *r UNUSED, const struct secret *secret UNUSED, struct problems *p UNUSED)
 {
 }
 

@@ -10,6 +10,7 @@
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/objectives.h"
+#include "coordinator/registry/receivers_people.h"
 #include "coordinator/reports/ledger_reading.h"
 #include "coordinator/reports/objectives_internal.h"
 #include "coordinator/statuspages/internal.h"
@@ -426,6 +427,49 @@ static void test_mass_flip_of_a_customer_visits_its_own_monitors(void **state)
 	assert_true(id_is_zero(&other->mass.id));
 }
 
+static size_t n_channel_lists;
+
+json_t *receivers_channels(const struct receivers *rc)
+{
+	__typeof__(receivers_channels) *real = dlsym(RTLD_NEXT, "receivers_channels");
+
+	n_channel_lists++;
+	return real(rc);
+}
+
+static size_t channel_secret_work(struct coordinator_kit *k)
+{
+	struct secret secret = *registry_secret(k->c.registry, "customer-0/chat");
+	char invalid[] = "no URL";
+	struct problems p = {0};
+
+	secret.value = invalid;
+	n_channel_lists = 0;
+	notify_check_secret(k->c.registry, &secret, &p);
+	assert_int_equal(p.total, 1);
+	return n_channel_lists;
+}
+
+static void test_secret_is_tried_only_in_the_channels_of_its_owner(void **state)
+{
+	struct coordinator_kit *k = *state;
+	size_t alone = 0;
+
+	for (int i = 0; i < 10; i++) {
+		char *owner = mem_printf("customer-%d", i), *name = mem_printf("%s/chat", owner);
+
+		provider_put(
+			k, &secret_type, name, parsed("{'value': 'https://chat.example/room'}"));
+		provider_put(k, &receivers_type, owner,
+			parsed("{'channels': [{'name': 'chat', 'slack': {'secret': '%s'}}]}",
+				name));
+		alone = i == 0 ? channel_secret_work(k) : alone;
+		free(owner);
+		free(name);
+	}
+	assert_int_equal(channel_secret_work(k), alone);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -456,6 +500,9 @@ int main(void)
 			provider_setup, provider_teardown),
 		cmocka_unit_test_setup_teardown(
 			test_mass_flip_of_a_customer_visits_its_own_monitors, provider_setup,
+			provider_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_secret_is_tried_only_in_the_channels_of_its_owner, provider_setup,
 			provider_teardown),
 	};
 

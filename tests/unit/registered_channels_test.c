@@ -250,16 +250,27 @@ static void test_secret_changes(void **state)
 	assert_string_equal(s->receiver.kit_request[0].path, "/NEW");
 }
 
+static void check_secret_of_acme(
+	struct own_stage *s, const char *name, const char *value, struct problems *p)
+{
+	char organization[] = "acme";
+	const struct secret secret = {.name = (char *)(uintptr_t)name,
+		.organization = organization,
+		.value = (char *)(uintptr_t)value};
+
+	notify_check_secret(s->registry, &secret, p);
+}
+
 /* Whoever gives a secret a value that fits into no channel learns it before anything is changed. */
 static void test_unfitting_secret(void **state)
 {
 	struct own_stage *s = *state;
 	struct problems p = {0};
 	set_receivers(s, "acme", HOOK);
-	notify_check_secret(s->registry, "acme/hook", "https://hooks.example.com/NEW", &p);
-	notify_check_secret(s->registry, "acme/other", "no URL", &p);
+	check_secret_of_acme(s, "acme/hook", "https://hooks.example.com/NEW", &p);
+	check_secret_of_acme(s, "acme/other", "no URL", &p);
 	assert_int_equal(p.total, 0);
-	notify_check_secret(s->registry, "acme/hook", "no URL", &p);
+	check_secret_of_acme(s, "acme/hook", "no URL", &p);
 	assert_int_equal(p.total, 1);
 	assert_string_equal(p.item[0].path, "value");
 	assert_non_null(strstr(p.item[0].message, "is not valid for channel 'acme/hook'"));
