@@ -74,6 +74,33 @@ static void test_change_searches_only_its_descendants(void **state)
 	assert_int_equal(resolved, 4);
 }
 
+/* A paused monitor has no watch, but still links its children to its own parents. */
+static void test_removing_a_paused_parent_ends_the_chain(void **state)
+{
+	struct coordinator_kit *k = *state;
+	json_t *list = json_array();
+
+	for (int i = 0; i < 3; i++) {
+		json_t *m = parsed(
+			"{'organization': 'customer-0', 'name': 'site-%d', 'tcp': 'h%d.example:1'}",
+			i, i);
+
+		if (i > 0)
+			json_object_set_new(m, "parents", parsed("['site-%d']", i - 1));
+		json_array_append_new(list, m);
+	}
+	provider_apply(k, json_pack("{s:o}", "monitors", list));
+	struct watched_monitor *child = verdicts_find(k->c.verdicts, &provider_site(k, 0, 2)->m.id);
+	const struct id parent = provider_site(k, 0, 1)->m.id;
+
+	set_paused(k, provider_site(k, 0, 1), true);
+	ancestry_refresh(k->c.verdicts);
+	assert_int_equal(child->n_ancestors, 1);
+	provider_finish(k, registry_remove_monitor(k->c.registry, &parent, kit_done, k));
+	ancestry_refresh(k->c.verdicts);
+	assert_int_equal(child->n_ancestors, 0);
+}
+
 /* ---- random changes */
 
 static unsigned draw(unsigned n)
@@ -198,6 +225,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_change_searches_only_its_descendants,
+			provider_setup, provider_teardown),
+		cmocka_unit_test_setup_teardown(test_removing_a_paused_parent_ends_the_chain,
 			provider_setup, provider_teardown),
 		cmocka_unit_test_setup_teardown(
 			test_ancestors_follow_random_changes, provider_setup, provider_teardown),
