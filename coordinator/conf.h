@@ -3,8 +3,8 @@
 #ifndef QUORATE_COORDINATOR_CONF_H
 #define QUORATE_COORDINATOR_CONF_H
 
-#include "coordinator/core/allowance.h"
-#include "coordinator/registry/quota.h"
+#include "coordinator/core/probes/allowance.h"
+#include "coordinator/registry/organizations/quota.h"
 #include "proto/schema/schema.h"
 #include "proto/policy.h"
 #include "proto/proxy/proxy.h"

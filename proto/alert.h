@@ -54,7 +54,7 @@ struct alert_reason {
 };
 
 /* The certificate that a certificate alert is about. The last members are those of struct sighting
- * (core/sightings.h). */
+ * (core/thresholds/sightings.h). */
 struct alert_certificate {
 	char *fingerprint; /* NULL: the alert names no certificate */
 	char *name;

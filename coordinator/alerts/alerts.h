@@ -8,7 +8,7 @@
 #define QUORATE_ALERTS_H
 
 #include "coordinator/alerts/routing.h"
-#include "coordinator/core/outage.h"
+#include "coordinator/core/outage/outage.h"
 #include "coordinator/notify/notify.h"
 #include "coordinator/store/store.h"
 #include "proto/alert.h"

@@ -4,7 +4,7 @@
 #include "coordinator/alerts/acknowledge.h"
 #include "coordinator/alerts/provider.h"
 #include "coordinator/messages/cause.h"
-#include "coordinator/registry/secret_urls.h"
+#include "coordinator/registry/access/secret_urls.h"
 #include "coordinator/registry/registry.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

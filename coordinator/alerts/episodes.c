@@ -164,8 +164,8 @@ void episodes_share_repeated_page(struct alerts *a, const struct open_alert *ale
 			alerts_subject_state(a, &other->subject, clock_wall_ms());
 		const struct outage *o = &s.condition.outage;
 		/*
-		 * A monitor without extra checks (verdicts/samples.h) is slow to show that its
-		 * partial outage has become total, so failing votes are enough here.
+		 * A monitor without extra checks (verdicts/partial/samples.h) is slow to show that
+		 * its partial outage has become total, so failing votes are enough here.
 		 */
 		bool may_be_total = o->is_partial && o->clock.total_at_ms == 0 &&
 				    o->clock_of_votes.failing_at_ms != 0;

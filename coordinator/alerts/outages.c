@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Adds acknowledgements, mutes and the parent's state to the outage of a monitor (core/outage.h),
- * and finds the outages that cause an SLO alert. Only monitors that are or recently were down use
- * memory.
+ * Adds acknowledgements, mutes and the parent's state to the outage of a monitor
+ * (core/outage/outage.h), and finds the outages that cause an SLO alert. Only monitors that are or
+ * recently were down use memory.
  */
 #include "coordinator/alerts/internal.h"
 
@@ -10,7 +10,7 @@
 #include "coordinator/alerts/provider.h"
 #include "coordinator/alerts/shown_cause.h"
 #include "coordinator/registry/mutes.h"
-#include "coordinator/registry/objectives.h"
+#include "coordinator/registry/reporting/objectives.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"

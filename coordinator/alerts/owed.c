@@ -3,7 +3,7 @@
 
 #include "coordinator/alerts/internal.h"
 #include "coordinator/alerts/provider.h"
-#include "coordinator/registry/objectives.h"
+#include "coordinator/registry/reporting/objectives.h"
 #include "proto/base/clock.h"
 
 #define ALERTS_PER_CALL 64 /* this many take less than a millisecond */

@@ -3,9 +3,9 @@
 
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/notify/channel.h"
-#include "coordinator/registry/names.h"
-#include "coordinator/registry/customer_routes.h"
-#include "coordinator/registry/rota_ways.h"
+#include "coordinator/registry/names/names.h"
+#include "coordinator/registry/receivers/customer_routes.h"
+#include "coordinator/registry/receivers/rota_ways.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 

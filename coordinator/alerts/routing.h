@@ -8,8 +8,8 @@
 
 #include "coordinator/core/planner/planner.h"
 #include "coordinator/notify/notify.h"
-#include "coordinator/registry/receivers.h"
-#include "coordinator/registry/silent_routes.h"
+#include "coordinator/registry/receivers/receivers.h"
+#include "coordinator/registry/receivers/silent_routes.h"
 #include "quorate/duration.h"
 
 /*

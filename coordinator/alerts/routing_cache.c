@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/alerts/routing_cache.h"
 
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 

@@ -9,11 +9,11 @@
 
 #include "coordinator/alerts/people.h"
 #include "coordinator/api/objects.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
-#include "coordinator/registry/referrers.h"
-#include "coordinator/registry/status_page.h"
+#include "coordinator/registry/names/referrers.h"
+#include "coordinator/registry/status_pages/status_page.h"
 #include "proto/base/clock.h"
 #include "proto/base/member.h"
 

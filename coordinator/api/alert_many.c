@@ -7,7 +7,7 @@
 #include "coordinator/alerts/people.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/coverage.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"

@@ -7,7 +7,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/alerts/people.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "proto/base/member.h"
 
 #include <string.h>

@@ -9,7 +9,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/seat_words.h"
 #include "coordinator/explain/paths.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

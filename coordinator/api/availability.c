@@ -3,14 +3,14 @@
  * The availability in a period. The ledgers of the monitors are read one after the other, so that
  * neither the store nor the loop is held; then those of monitors that were removed, since the
  * period was theirs, too. Each second counts for the service and the labels that its monitor had
- * then (registry/former.h). core/ledger.c counts.
+ * then (registry/reporting/former.h). core/history/ledger.c counts.
  */
 #include "coordinator/api/availability.h"
 
 #include "coordinator/api/ledger.h"
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/former.h"
-#include "coordinator/registry/last_settings.h"
+#include "coordinator/registry/reporting/former.h"
+#include "coordinator/registry/organizations/last_settings.h"
 #include "coordinator/reports/corrections.h"
 #include "coordinator/reports/excluded.h"
 #include "proto/base/clock.h"

@@ -6,7 +6,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/alerts/acknowledge.h"
-#include "coordinator/registry/receivers_people.h"
+#include "coordinator/registry/receivers/receivers_people.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

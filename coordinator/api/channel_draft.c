@@ -7,7 +7,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/api/keep_open.h"
-#include "coordinator/registry/receivers_people.h"
+#include "coordinator/registry/receivers/receivers_people.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 

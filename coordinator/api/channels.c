@@ -5,8 +5,8 @@
 
 #include "coordinator/api/keep_open.h"
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/customer_guard.h"
-#include "coordinator/registry/receivers_people.h"
+#include "coordinator/registry/receivers/customer_guard.h"
+#include "coordinator/registry/receivers/receivers_people.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
-/* The valid values of fields that refer to something; see registry/choices.h. */
+/* The valid values of fields that refer to something; see registry/names/choices.h. */
 #include "coordinator/api/handlers.h"
 
-#include "coordinator/registry/choices.h"
-#include "coordinator/registry/receivers.h"
-#include "coordinator/registry/referrers.h"
+#include "coordinator/registry/names/choices.h"
+#include "coordinator/registry/receivers/receivers.h"
+#include "coordinator/registry/names/referrers.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

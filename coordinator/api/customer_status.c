@@ -4,7 +4,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/api/reach.h"
-#include "coordinator/verdicts/places.h"
+#include "coordinator/verdicts/probes/places.h"
 #include "proto/base/mem.h"
 #include "proto/base/version.h"
 

@@ -6,7 +6,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/customer_guard.h"
+#include "coordinator/registry/receivers/customer_guard.h"
 #include "coordinator/api/person_names.h"
 #include "coordinator/store/deliveries.h"
 #include "proto/base/mem.h"

@@ -4,8 +4,8 @@
 #include "coordinator/api/objects.h"
 
 #include "coordinator/door/enrolment_line.h"
-#include "coordinator/registry/enrolment.h"
-#include "coordinator/verdicts/drain.h"
+#include "coordinator/registry/access/enrolment.h"
+#include "coordinator/verdicts/probes/drain.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

@@ -2,7 +2,7 @@
 /* Times that reports leave out: made with a reason, listed, taken back. */
 #include "coordinator/api/objects.h"
 
-#include "coordinator/registry/exclusions.h"
+#include "coordinator/registry/reporting/exclusions.h"
 
 static const struct object_view view = {
 	.type = &exclusion_type, .about = offsetof(struct excluded_period, about)};

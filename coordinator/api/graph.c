@@ -6,7 +6,7 @@
 #include "coordinator/api/http/packed.h"
 #include "coordinator/api/ledger.h"
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/shared_graphs.h"
+#include "coordinator/registry/access/shared_graphs.h"
 #include "coordinator/store/history.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

@@ -6,7 +6,7 @@
  */
 #include "coordinator/api/handlers.h"
 
-#include "coordinator/registry/enrolment.h"
+#include "coordinator/registry/access/enrolment.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"

@@ -6,8 +6,8 @@
  */
 #include "coordinator/api/people.h"
 
-#include "coordinator/registry/receivers_people.h"
-#include "coordinator/registry/sessions.h"
+#include "coordinator/registry/receivers/receivers_people.h"
+#include "coordinator/registry/access/sessions.h"
 #include "proto/base/text.h"
 
 json_t *key_person(struct registry *r, const char *scope, const char *name, const char *owner)

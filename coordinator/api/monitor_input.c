@@ -3,7 +3,7 @@
  * as it is stored. */
 #include "coordinator/api/handlers.h"
 
-#include "coordinator/registry/customer_guard.h"
+#include "coordinator/registry/receivers/customer_guard.h"
 #include "coordinator/registry/zones.h"
 #include "proto/base/utf8.h"
 

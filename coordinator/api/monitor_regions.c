@@ -5,7 +5,7 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/store/history.h"
-#include "coordinator/verdicts/region_results.h"
+#include "coordinator/verdicts/views/region_results.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

@@ -10,7 +10,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/status_page.h"
+#include "coordinator/registry/status_pages/status_page.h"
 #include "coordinator/reports/excluded.h"
 #include "coordinator/store/history.h"
 #include "proto/base/clock.h"

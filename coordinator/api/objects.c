@@ -2,8 +2,8 @@
 #include "coordinator/api/objects.h"
 
 #include "coordinator/api/warnings/review.h"
-#include "coordinator/registry/customer_guard.h"
-#include "coordinator/registry/empty_selectors.h"
+#include "coordinator/registry/receivers/customer_guard.h"
+#include "coordinator/registry/names/empty_selectors.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"

@@ -4,10 +4,10 @@
 #include "coordinator/api/omissions.h"
 
 #include "coordinator/registry/coverage.h"
-#include "coordinator/registry/secret_urls.h"
-#include "coordinator/registry/listings.h"
-#include "coordinator/registry/receivers.h"
-#include "coordinator/registry/status_page.h"
+#include "coordinator/registry/access/secret_urls.h"
+#include "coordinator/registry/reporting/listings.h"
+#include "coordinator/registry/receivers/receivers.h"
+#include "coordinator/registry/status_pages/status_page.h"
 #include "coordinator/statuspages/subscribers.h"
 #include "proto/base/mem.h"
 

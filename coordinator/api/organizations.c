@@ -7,8 +7,8 @@
 #include "coordinator/api/objects.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/last_settings.h"
-#include "coordinator/registry/past.h"
+#include "coordinator/registry/organizations/last_settings.h"
+#include "coordinator/registry/organizations/past.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

@@ -7,8 +7,8 @@
 #include "coordinator/api/ledger.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/verdicts/measured.h"
-#include "coordinator/verdicts/region_results.h"
+#include "coordinator/verdicts/views/measured.h"
+#include "coordinator/verdicts/views/region_results.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"

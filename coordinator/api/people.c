@@ -4,8 +4,8 @@
 #include "coordinator/api/people.h"
 
 #include "coordinator/registry/object.h"
-#include "coordinator/registry/people_traces.h"
-#include "coordinator/registry/sessions.h"
+#include "coordinator/registry/receivers/people_traces.h"
+#include "coordinator/registry/access/sessions.h"
 #include "coordinator/statuspages/subscribers.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"

@@ -2,7 +2,7 @@
 #include "coordinator/api/person_names.h"
 
 #include "coordinator/api/handlers.h"
-#include "coordinator/registry/people_names.h"
+#include "coordinator/registry/receivers/people_names.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"

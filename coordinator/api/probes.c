@@ -5,7 +5,7 @@
 #include "coordinator/api/reloads.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/verdicts/drain.h"
+#include "coordinator/verdicts/probes/drain.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"

@@ -10,7 +10,7 @@
 #include "coordinator/api/http/server.h"
 #include "coordinator/api/person_names.h"
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "coordinator/notify/unknown_organizations.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

@@ -7,8 +7,8 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/played_forecasts.h"
-#include "coordinator/registry/enrolment.h"
-#include "coordinator/verdicts/baselines.h"
+#include "coordinator/registry/access/enrolment.h"
+#include "coordinator/verdicts/thresholds/baselines.h"
 #include "proto/base/thread_task.h"
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"

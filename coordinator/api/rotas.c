@@ -7,8 +7,8 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/secret_urls.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/access/secret_urls.h"
+#include "coordinator/registry/receivers/receivers.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

@@ -2,7 +2,7 @@
 /* Sealed months of reports: sealing, listing, removing the seal. */
 #include "coordinator/api/objects.h"
 
-#include "coordinator/registry/seals.h"
+#include "coordinator/registry/reporting/seals.h"
 
 static const struct object_view view = {.type = &seal_type};
 

@@ -7,9 +7,9 @@
 #include "coordinator/api/objects.h"
 
 #include "coordinator/api/warnings/review.h"
-#include "coordinator/registry/leftovers.h"
+#include "coordinator/registry/files/leftovers.h"
 #include "coordinator/registry/references.h"
-#include "coordinator/registry/secret_fitting.h"
+#include "coordinator/registry/access/secret_fitting.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/task.h"

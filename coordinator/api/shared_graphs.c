@@ -7,8 +7,8 @@
 #include "coordinator/api/objects.h"
 #include "coordinator/api/pages/pages.h"
 
-#include "coordinator/registry/secret_urls.h"
-#include "coordinator/registry/shared_graphs.h"
+#include "coordinator/registry/access/secret_urls.h"
+#include "coordinator/registry/access/shared_graphs.h"
 #include "proto/base/clock.h"
 #include "proto/base/leaky_bucket.h"
 #include "proto/base/rand.h"

@@ -18,7 +18,7 @@
 #include "coordinator/registry/zones.h"
 #include "coordinator/signon/provider.h"
 #include "coordinator/store/store_clock.h"
-#include "coordinator/verdicts/places.h"
+#include "coordinator/verdicts/probes/places.h"
 #include "proto/base/version.h"
 #include "quorate/duration.h"
 

@@ -20,7 +20,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/seat_words.h"
 
-#include "coordinator/registry/customer_guard.h"
+#include "coordinator/registry/receivers/customer_guard.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/log.h"

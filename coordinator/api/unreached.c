@@ -3,7 +3,7 @@
 
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/warnings/reach_change.h"
-#include "coordinator/registry/consequences.h"
+#include "coordinator/registry/receivers/consequences.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #define QUORATE_API_UNREACHED_H
 
 #include "coordinator/api/api.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers/receivers.h"
 
 /* Responds with the list CONSEQUENCES, which is taken, and with those of CHANGED for monitors.
  * CHANGED is copied. */

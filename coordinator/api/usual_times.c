@@ -4,7 +4,7 @@
 #include "coordinator/api/ledger.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/verdicts/baselines.h"
+#include "coordinator/verdicts/thresholds/baselines.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 

@@ -2,8 +2,8 @@
 #include "coordinator/api/waking.h"
 
 #include "coordinator/api/person_names.h"
-#include "coordinator/registry/silent_routes.h"
-#include "coordinator/verdicts/prospect.h"
+#include "coordinator/registry/receivers/silent_routes.h"
+#include "coordinator/verdicts/views/prospect.h"
 #include "proto/base/clock.h"
 #include "proto/base/member.h"
 

@@ -2,7 +2,7 @@
 /*
  * This coordinator's membership in a cluster that shares a database. A dedicated thread sends the
  * beats, so that neither the loop nor a slow commit delays them. It also carries out the decisions
- * of core/lease.h: it takes over when the active coordinator is gone.
+ * of core/failover/lease.h: it takes over when the active coordinator is gone.
  *
  * An active coordinator that was replaced exits at once, before it sends or commits anything, and
  * the service manager restarts it. A standby starts over by itself.

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * What the active coordinator does while the shared database does not respond. Votes and
- * verdicts continue, and messages wait, since another coordinator might be sending them. After
- * 40 s, outages are notified from memory if the probes show that no other coordinator is active;
- * the rules are in core/lease.h. Writes queued meanwhile are committed in order as soon as the
- * database responds.
+ * What the active coordinator does while the shared database does not respond. Votes and verdicts
+ * continue, and messages wait, since another coordinator might be sending them. After 40 s, outages
+ * are notified from memory if the probes show that no other coordinator is active; the rules are in
+ * core/failover/lease.h. Writes queued meanwhile are committed in order as soon as the database
+ * responds.
  */
 #ifndef QUORATE_WITHOUT_DATABASE_H
 #define QUORATE_WITHOUT_DATABASE_H
 
 #include "coordinator/cluster/alert_snapshots.h"
-#include "coordinator/core/lease.h"
+#include "coordinator/core/failover/lease.h"
 #include "coordinator/coordinator.h"
 #include "proto/base/loop.h"
 

@@ -4,8 +4,8 @@
  * alert_step() turns signals into actions. An evaluation works in this order: state, down
  * (promoting the regional alert), regional, undetermined, thresholds, failures, flapping.
  */
-#include "coordinator/core/second_opinion.h"
-#include "coordinator/core/unjudged.h"
+#include "coordinator/core/outage/second_opinion.h"
+#include "coordinator/core/outage/unjudged.h"
 #include "coordinator/core/watch_internal.h"
 
 /* ---- state */

@@ -4,7 +4,7 @@
  * state calls for a burst, and every round of the burst has to reach the goal. Only quorum_decide()
  * knows the rule.
  */
-#include "coordinator/core/dispute.h"
+#include "coordinator/core/outage/dispute.h"
 #include "coordinator/core/confirm_pace.h"
 #include "coordinator/core/watch_internal.h"
 

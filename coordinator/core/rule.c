@@ -2,7 +2,7 @@
 /* Translates the settings of a monitor into the rule of its watch. */
 #include "coordinator/core/rule.h"
 
-#include "coordinator/core/dispute.h"
+#include "coordinator/core/outage/dispute.h"
 
 /* Returns a bit for each threshold whose critical severity counts as down. */
 static unsigned counts_as_down(const struct monitor *m)

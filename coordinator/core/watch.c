@@ -5,8 +5,8 @@
  * Invariant: the vote of the check that started last wins, in whatever order votes arrive.
  */
 #include "coordinator/core/confirm_pace.h"
-#include "coordinator/core/second_opinion.h"
-#include "coordinator/core/shared_fault.h"
+#include "coordinator/core/outage/second_opinion.h"
+#include "coordinator/core/outage/shared_fault.h"
 #include "coordinator/core/watch_internal.h"
 
 #include <assert.h>

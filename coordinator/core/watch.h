@@ -76,18 +76,18 @@
 
 #include "coordinator/core/alert.h"
 #include "coordinator/core/damping.h"
-#include "coordinator/core/downtime.h"
-#include "coordinator/core/failure_share.h"
-#include "coordinator/core/failures.h"
-#include "coordinator/core/outage.h"
-#include "coordinator/core/partial.h"
+#include "coordinator/core/outage/downtime.h"
+#include "coordinator/core/partial/failure_share.h"
+#include "coordinator/core/partial/failures.h"
+#include "coordinator/core/outage/outage.h"
+#include "coordinator/core/partial/partial.h"
 #include "coordinator/core/probe_health.h"
-#include "coordinator/core/proof.h"
+#include "coordinator/core/probes/proof.h"
 #include "coordinator/core/quorum.h"
-#include "coordinator/core/recheck.h"
-#include "coordinator/core/sampling.h"
-#include "coordinator/core/sightings.h"
-#include "coordinator/core/worsening.h"
+#include "coordinator/core/outage/recheck.h"
+#include "coordinator/core/partial/sampling.h"
+#include "coordinator/core/thresholds/sightings.h"
+#include "coordinator/core/outage/worsening.h"
 
 #include <stddef.h>
 

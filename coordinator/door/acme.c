@@ -9,7 +9,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/door/internal.h"
 #include "coordinator/registry/object.h"
-#include "coordinator/registry/status_page.h"
+#include "coordinator/registry/status_pages/status_page.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"

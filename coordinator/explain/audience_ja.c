@@ -158,7 +158,7 @@ static void translate_success(json_t *object)
 }
 
 /* Translates why an alert is delayed. The keys are the names in
- * coordinator/verdicts/wait_reasons.c. */
+ * coordinator/verdicts/views/wait_reasons.c. */
 static void translate_wait_reason(json_t *object)
 {
 	static const char *const reasons[][2] = {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/explain/certificate_facts.h"
 
-#include "coordinator/core/sightings.h"
+#include "coordinator/core/thresholds/sightings.h"
 #include "proto/base/clock.h"
 #include "proto/base/member.h"
 

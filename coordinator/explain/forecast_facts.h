@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * What core/forecast.h needs to know of a monitor, from its definition, its newest results and its
- * history, and the finding in words. The coordinator and `quorate rehearse` use the same.
+ * What core/thresholds/forecast.h needs to know of a monitor, from its definition, its newest
+ * results and its history, and the finding in words. The coordinator and `quorate rehearse` use the
+ * same.
  */
 #ifndef QUORATE_FORECASTS_FACTS_H
 #define QUORATE_FORECASTS_FACTS_H
 
-#include "coordinator/core/forecast.h"
+#include "coordinator/core/thresholds/forecast.h"
 #include "quorate/monitor.h"
 
 #include <jansson.h>

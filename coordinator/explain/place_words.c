@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/explain/place_words.h"
 
-#include "coordinator/core/concentration.h"
+#include "coordinator/core/probes/concentration.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

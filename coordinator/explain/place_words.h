@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The sentences about a provider, host or address that several seats share
- * (core/concentration.h). */
+ * (core/probes/concentration.h). */
 #ifndef QUORATE_PLACE_WORDS_H
 #define QUORATE_PLACE_WORDS_H
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Backtests forecasts: evaluates core/forecast.h for each hour of a past period. */
+/* Backtests forecasts: evaluates core/thresholds/forecast.h for each hour of a past period. */
 #ifndef QUORATE_EXPLAIN_PLAYED_FORECASTS_H
 #define QUORATE_EXPLAIN_PLAYED_FORECASTS_H
 

@@ -4,7 +4,7 @@
 #ifndef QUORATE_RULE_WORDS_H
 #define QUORATE_RULE_WORDS_H
 
-#include "coordinator/core/outlook.h"
+#include "coordinator/core/views/outlook.h"
 #include "coordinator/registry/registry.h"
 
 #define RULE_WORDS_SIZE 256

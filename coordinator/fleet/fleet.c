@@ -7,7 +7,7 @@
 
 #include "coordinator/fleet/announce.h"
 #include "coordinator/registry/references.h"
-#include "coordinator/core/sampling.h"
+#include "coordinator/core/partial/sampling.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"

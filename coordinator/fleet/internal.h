@@ -7,7 +7,7 @@
 #ifndef QUORATE_FLEET_INTERNAL_H
 #define QUORATE_FLEET_INTERNAL_H
 
-#include "coordinator/core/allowance.h"
+#include "coordinator/core/probes/allowance.h"
 #include "coordinator/fleet/fleet.h"
 #include "coordinator/registry/registry.h"
 #include "coordinator/verdicts/verdicts.h"

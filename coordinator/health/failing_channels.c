@@ -5,7 +5,7 @@
 #include "coordinator/alerts/fallback.h"
 #include "coordinator/alerts/routing.h"
 #include "coordinator/coordinator.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/text.h"

@@ -5,7 +5,7 @@
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/registry/maintenance.h"
-#include "coordinator/verdicts/offline.h"
+#include "coordinator/verdicts/probes/offline.h"
 #include "proto/base/clock.h"
 
 #include <sys/param.h>

@@ -2,7 +2,7 @@
 #include "coordinator/jobs/internal.h"
 
 #include "coordinator/alerts/alerts.h"
-#include "coordinator/registry/former.h"
+#include "coordinator/registry/reporting/former.h"
 #include "coordinator/verdicts/dismissal.h"
 #include "coordinator/verdicts/job_alert.h"
 #include "coordinator/verdicts/verdicts.h"

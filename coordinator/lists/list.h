@@ -8,7 +8,7 @@
 #ifndef QUORATE_LISTS_LIST_H
 #define QUORATE_LISTS_LIST_H
 
-#include "coordinator/registry/names.h"
+#include "coordinator/registry/names/names.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -18,7 +18,7 @@
 
 struct list_reader;
 
-/* The functions of registry/names.h. They are passed in because the command line lacks their
+/* The functions of registry/names/names.h. They are passed in because the command line lacks their
  * library. */
 struct list_name_rules {
 	char *(*form)(const char *name);

@@ -13,7 +13,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/channel_view.h"
-#include "coordinator/registry/secret_urls.h"
+#include "coordinator/registry/access/secret_urls.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

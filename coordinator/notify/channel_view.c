@@ -4,7 +4,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/messages/notification.h"
 #include "coordinator/notify/notify_internal.h"
-#include "coordinator/registry/customer_guard.h"
+#include "coordinator/registry/receivers/customer_guard.h"
 #include "proto/monitor/monitor.h"
 
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/notify/channel_view.h"
-#include "coordinator/registry/receivers_people.h"
+#include "coordinator/registry/receivers/receivers_people.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 

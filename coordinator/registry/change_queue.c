@@ -4,11 +4,11 @@
  * to the listeners. Commits and changes have the same order (there is one worker), so a later
  * change never reads an older state than an earlier one has written.
  */
-#include "coordinator/registry/leftovers.h"
+#include "coordinator/registry/files/leftovers.h"
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/listings.h"
+#include "coordinator/registry/reporting/listings.h"
 
-#include "coordinator/registry/former.h"
+#include "coordinator/registry/reporting/former.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

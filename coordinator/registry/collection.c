@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /* The objects of all kinds in memory. Lookups see the staged objects of a transaction while it is
  * entered. */
-#include "coordinator/registry/enrolment.h"
+#include "coordinator/registry/access/enrolment.h"
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/listings.h"
+#include "coordinator/registry/reporting/listings.h"
 #include "coordinator/registry/mutes.h"
-#include "coordinator/registry/seals.h"
-#include "coordinator/registry/shared_graphs.h"
+#include "coordinator/registry/reporting/seals.h"
+#include "coordinator/registry/access/shared_graphs.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

@@ -3,8 +3,8 @@
 
 #include "proto/base/nearest.h"
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/listings.h"
-#include "coordinator/registry/names.h"
+#include "coordinator/registry/reporting/listings.h"
+#include "coordinator/registry/names/names.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

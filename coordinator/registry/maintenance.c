@@ -2,7 +2,7 @@
 #include "coordinator/registry/maintenance.h"
 
 #include "coordinator/calendar/period.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"

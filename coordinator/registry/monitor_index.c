@@ -5,7 +5,7 @@
  * slash, so that this is what people can type, too.
  */
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/names.h"
+#include "coordinator/registry/names/names.h"
 
 #include "proto/base/log.h"
 #include "proto/base/mem.h"

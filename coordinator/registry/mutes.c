@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/mutes.h"
 
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Regions, and the rules for fields and tokens that several kinds of objects share. */
 #include "coordinator/calendar/recurrence.h"
-#include "coordinator/registry/enrolment.h"
+#include "coordinator/registry/access/enrolment.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
 

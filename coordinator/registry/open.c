@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* Loads the registry from the store, at the start of the coordinator. */
-#include "coordinator/registry/former.h"
+#include "coordinator/registry/reporting/former.h"
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/listings.h"
+#include "coordinator/registry/reporting/listings.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"

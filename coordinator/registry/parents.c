@@ -5,7 +5,7 @@
  */
 #include "coordinator/registry/internal.h"
 #include "proto/base/nearest.h"
-#include "coordinator/registry/names.h"
+#include "coordinator/registry/names/names.h"
 
 #include "proto/base/text.h"
 

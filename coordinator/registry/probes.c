@@ -3,7 +3,7 @@
  * Registers, renews, drains and removes probes, and lets them join: a probe exchanges the secret
  * of its join string, once, for a token that it has generated. Secrets are stored as hashes.
  */
-#include "coordinator/registry/enrolment.h"
+#include "coordinator/registry/access/enrolment.h"
 #include "coordinator/registry/internal.h"
 
 #include "proto/base/clock.h"

@@ -2,7 +2,7 @@
 #include "coordinator/registry/references.h"
 
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/names.h"
+#include "coordinator/registry/names/names.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

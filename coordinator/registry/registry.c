@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The registry's tables of probes and monitors, and its listeners. */
-#include "coordinator/registry/former.h"
+#include "coordinator/registry/reporting/former.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
 

@@ -7,7 +7,7 @@
 #ifndef QUORATE_REGISTRY_H
 #define QUORATE_REGISTRY_H
 
-#include "coordinator/registry/quota.h"
+#include "coordinator/registry/organizations/quota.h"
 #include "coordinator/store/store.h"
 #include "proto/schema/schema.h"
 #include "proto/capabilities.h"

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* Stages, validates and commits changes of objects. The rules here hold for every kind. */
-#include "coordinator/registry/leftovers.h"
+#include "coordinator/registry/files/leftovers.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/mutes.h"
-#include "coordinator/registry/referrers.h"
+#include "coordinator/registry/names/referrers.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"

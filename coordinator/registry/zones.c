@@ -3,7 +3,7 @@
 
 #include "coordinator/calendar/zone.h"
 #include "coordinator/registry/maintenance.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers/receivers.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/calendar_event.h"
 #include "proto/base/clock.h"

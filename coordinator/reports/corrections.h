@@ -3,8 +3,8 @@
 #ifndef QUORATE_REPORTS_CORRECTIONS_H
 #define QUORATE_REPORTS_CORRECTIONS_H
 
-#include "coordinator/registry/former.h"
-#include "coordinator/registry/seals.h"
+#include "coordinator/registry/reporting/former.h"
+#include "coordinator/registry/reporting/seals.h"
 
 /* Returns a new object with the corrections of the tenure that W is at, by the ids of their
  * exclusions. The reason of an exclusion that SCOPE does not see is null. */

@@ -3,7 +3,7 @@
  * overlap. */
 #include "coordinator/reports/excluded.h"
 
-#include "coordinator/registry/exclusions.h"
+#include "coordinator/registry/reporting/exclusions.h"
 #include "proto/base/member.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/reports/ledger_reading.h"
 
-#include "coordinator/registry/seals.h"
+#include "coordinator/registry/reporting/seals.h"
 #include "proto/base/grow.h"
 #include "proto/base/member.h"
 

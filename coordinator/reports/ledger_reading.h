@@ -3,8 +3,8 @@
 #ifndef QUORATE_LEDGER_READING_H
 #define QUORATE_LEDGER_READING_H
 
-#include "coordinator/core/ledger.h"
-#include "coordinator/registry/former.h"
+#include "coordinator/core/history/ledger.h"
+#include "coordinator/registry/reporting/former.h"
 #include "coordinator/store/ledger.h"
 
 struct excluded_period;

@@ -10,7 +10,7 @@
 #include "coordinator/calendar/month.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/verdicts/verdicts.h"
-#include "coordinator/registry/past.h"
+#include "coordinator/registry/organizations/past.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/grow.h"

@@ -5,10 +5,10 @@
 #define QUORATE_OBJECTIVES_INTERNAL_H
 
 #include "coordinator/core/alert.h"
-#include "coordinator/core/objective.h"
+#include "coordinator/core/history/objective.h"
 #include "coordinator/reports/ledger_reading.h"
 #include "coordinator/reports/objectives.h"
-#include "coordinator/registry/former.h"
+#include "coordinator/registry/reporting/former.h"
 #include "proto/base/task.h"
 
 /* No period reaches back further: a month has 31 days, and an hour more where clocks change. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/signon/rights.h"
 
-#include "coordinator/registry/names.h"
+#include "coordinator/registry/names/names.h"
 #include "coordinator/registry/transaction.h"
 #include "coordinator/signon/token.h"
 #include "proto/base/clock.h"

@@ -5,8 +5,8 @@
 
 #include "coordinator/coordinator.h"
 #include "coordinator/notify/notify.h"
-#include "coordinator/registry/receivers.h"
-#include "coordinator/registry/referrers.h"
+#include "coordinator/registry/receivers/receivers.h"
+#include "coordinator/registry/names/referrers.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"

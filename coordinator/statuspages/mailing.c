@@ -4,7 +4,7 @@
 
 #include "coordinator/coordinator.h"
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/referrers.h"
+#include "coordinator/registry/names/referrers.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

@@ -9,7 +9,7 @@
 #ifndef QUORATE_STATUSPAGES_H
 #define QUORATE_STATUSPAGES_H
 
-#include "coordinator/registry/status_page.h"
+#include "coordinator/registry/status_pages/status_page.h"
 #include "proto/base/buf.h"
 
 /* A change of a state is on the page after this time. */

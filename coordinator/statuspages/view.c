@@ -2,7 +2,7 @@
 #include "coordinator/statuspages/view.h"
 
 #include "coordinator/coordinator.h"
-#include "coordinator/registry/exclusions.h"
+#include "coordinator/registry/reporting/exclusions.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"

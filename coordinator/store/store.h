@@ -48,12 +48,12 @@ enum store_kind {
 	STORE_OBJECTIVE, /* of a service level */
 	STORE_STATUS_PAGE,
 	STORE_JOB,      /* of a heartbeat: its job's URL and last reports; has the monitor's id */
-	STORE_LINK,     /* a URL with a secret, see registry/secret_urls.h */
+	STORE_LINK,     /* a URL with a secret, see registry/access/secret_urls.h */
 	STORE_INCIDENT, /* a problem of the coordinator that was announced and has not ended */
 	STORE_NOTIFIED, /* of an open or dismissed alert: who has got what; has the alert's id */
-	STORE_FORMER_ORGANIZATION, /* see registry/past.h */
-	STORE_TENURE,              /* of a registered monitor, see registry/former.h */
-	STORE_SEAL,                /* of a month in reports, see registry/seals.h */
+	STORE_FORMER_ORGANIZATION, /* see registry/organizations/past.h */
+	STORE_TENURE,              /* of a registered monitor, see registry/reporting/former.h */
+	STORE_SEAL,                /* of a month in reports, see registry/reporting/seals.h */
 	STORE_DIGEST_WINDOW,       /* until when a channel gathers messages */
 	STORE_MUTE,
 	STORE_SHARED_GRAPH,

@@ -6,8 +6,8 @@
  */
 #include "coordinator/verdicts/ancestry.h"
 
-#include "coordinator/registry/names.h"
-#include "coordinator/registry/silent_routes.h"
+#include "coordinator/registry/names/names.h"
+#include "coordinator/registry/receivers/silent_routes.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

@@ -4,7 +4,7 @@
  * target has a budget. If one is exhausted, the burst is skipped, and the scheduled checks decide.
  */
 #include "coordinator/verdicts/internal.h"
-#include "coordinator/verdicts/samples.h"
+#include "coordinator/verdicts/partial/samples.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"

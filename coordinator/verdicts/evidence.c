@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 /* Describes the evidence of a watch as JSON: its votes with their fates, and what the probes found. */
-#include "coordinator/core/packet_loss.h"
+#include "coordinator/core/partial/packet_loss.h"
 #include "coordinator/verdicts/internal.h"
-#include "coordinator/verdicts/second_opinions.h"
-#include "coordinator/verdicts/share_evidence.h"
+#include "coordinator/verdicts/outage/second_opinions.h"
+#include "coordinator/verdicts/partial/share_evidence.h"
 #include "coordinator/verdicts/compact_result.h"
 
-#include "coordinator/verdicts/baselines.h"
-#include "coordinator/verdicts/evidence_addresses.h"
-#include "coordinator/verdicts/failed_response.h"
+#include "coordinator/verdicts/thresholds/baselines.h"
+#include "coordinator/verdicts/views/evidence_addresses.h"
+#include "coordinator/verdicts/views/failed_response.h"
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

@@ -4,7 +4,7 @@
  * has the schedules, and core/watch.c decides how maintenance affects alerts. A failure is
  * *excused* if it counts as maintenance instead of downtime.
  */
-#include "coordinator/core/outage_times.h"
+#include "coordinator/core/outage/outage_times.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/shown_state.h"

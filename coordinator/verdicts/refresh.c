@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/verdicts/refresh.h"
 
-#include "coordinator/verdicts/agreements.h"
-#include "coordinator/verdicts/certificates.h"
+#include "coordinator/verdicts/thresholds/agreements.h"
+#include "coordinator/verdicts/thresholds/certificates.h"
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"

@@ -5,7 +5,7 @@
  */
 #include "coordinator/verdicts/internal.h"
 
-#include "coordinator/core/unusual.h"
+#include "coordinator/core/thresholds/unusual.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 

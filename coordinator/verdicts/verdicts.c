@@ -10,18 +10,18 @@
  * probes have had the time to report: for as long as a vote is fresh, 30 s at most. After a start the
  * probes repeat their newest results, and the hold ends as soon as all voters were heard.
  */
-#include "coordinator/core/outage_times.h"
+#include "coordinator/core/outage/outage_times.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
-#include "coordinator/registry/shared_graphs.h"
-#include "coordinator/verdicts/agreements.h"
-#include "coordinator/verdicts/certificates.h"
-#include "coordinator/verdicts/hosts.h"
+#include "coordinator/registry/access/shared_graphs.h"
+#include "coordinator/verdicts/thresholds/agreements.h"
+#include "coordinator/verdicts/thresholds/certificates.h"
+#include "coordinator/verdicts/outage/hosts.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/shown_state.h"
-#include "coordinator/verdicts/samples.h"
-#include "coordinator/verdicts/second_opinions.h"
-#include "coordinator/verdicts/timing_store.h"
+#include "coordinator/verdicts/partial/samples.h"
+#include "coordinator/verdicts/outage/second_opinions.h"
+#include "coordinator/verdicts/outage/timing_store.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"

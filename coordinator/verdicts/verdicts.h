@@ -6,7 +6,7 @@
 #ifndef QUORATE_VERDICTS_H
 #define QUORATE_VERDICTS_H
 
-#include "coordinator/core/ledger.h"
+#include "coordinator/core/history/ledger.h"
 #include "coordinator/core/probe_health.h"
 #include "coordinator/registry/registry.h"
 #include "proto/messages.h"
@@ -62,7 +62,7 @@ uint32_t verdicts_voter_key(const struct verdicts *v, const struct id *monitor, 
  * result that was delayed does not vote. */
 enum vote_outcome verdicts_handle_result(struct verdicts *v, const struct probe *probe,
 	const struct result *result, const char *text);
-/* Takes the RESULT of a sample (core/sampling.h). */
+/* Takes the RESULT of a sample (core/partial/sampling.h). */
 void verdicts_handle_sample(
 	struct verdicts *v, const struct probe *probe, const struct result *result);
 /* Takes a RESULT about no registered monitor. It counts only if PROBE was asked for it as a second
@@ -96,8 +96,8 @@ bool verdicts_token_is_shared(const struct verdicts *v, uint32_t probe_key);
  * it is a part; or FAULT_NONE. */
 enum probe_fault verdicts_probe_fault(const struct verdicts *v, uint32_t probe_key);
 
-/* Why the probe does not vote although it is connected (see core/participation.h); REASON_OK: it
- * votes. */
+/* Why the probe does not vote although it is connected (see core/probes/participation.h);
+ * REASON_OK: it votes. */
 enum reason verdicts_exclusion_reason(const struct verdicts *v, uint32_t probe_key);
 /* Whether the votes of the probe do not count anywhere. */
 bool verdicts_quarantined(const struct verdicts *v, uint32_t probe_key);

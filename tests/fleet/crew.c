@@ -73,7 +73,7 @@ static void take_back(struct shard *sh)
 			sh->play[i] = sh->play_before[i];
 }
 
-/* ---- compares the evidence with a count by core/quarantine.c */
+/* ---- compares the evidence with a count by core/probes/quarantine.c */
 
 static void count_again(const struct crew *c, int probe, struct contradiction *t, size_t n)
 {

@@ -11,7 +11,7 @@
 #ifndef QUORATE_TESTS_FLEET_H
 #define QUORATE_TESTS_FLEET_H
 
-#include "coordinator/core/quarantine.h"
+#include "coordinator/core/probes/quarantine.h"
 #include "coordinator/core/watch.h"
 #include "quorate/monitor.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Asks for the second opinions of one monitor, and reports them as evidence about their probes, as
- * coordinator/verdicts/second_opinions.c and quarantine.c do. */
+ * coordinator/verdicts/outage/second_opinions.c and quarantine.c do. */
 #include "tests/fleet/play.h"
 
 void opinions_ask(struct play *p, int first)

@@ -5,7 +5,7 @@
 #define QUORATE_TESTS_FLEET_PLAY_H
 
 #include "coordinator/core/assign.h"
-#include "coordinator/core/second_opinion.h"
+#include "coordinator/core/outage/second_opinion.h"
 #include "tests/fleet/fleet.h"
 #include "tests/outages/routing.h"
 

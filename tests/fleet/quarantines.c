@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The quarantine of probes, with one session each second of virtual time, as in
- * coordinator/verdicts/quarantine.c. core/quarantine.c makes the decisions. Sessions without new
+ * coordinator/verdicts/probes/quarantine.c. core/probes/quarantine.c makes the decisions. Sessions without new
  * evidence in which no time runs out are skipped, since they would change nothing.
  */
 #include "tests/fleet/fleet.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Determines the voters of one monitor with core/assign.c, and excludes and replaces probes in
- * quarantine, as coordinator/verdicts/quarantine.c and seating.c do. */
+ * quarantine, as coordinator/verdicts/probes/quarantine.c and seating.c do. */
 #include "tests/fleet/play.h"
 
 #include <assert.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Coordinators that share a database, on virtual time. They run the real coordinator/core/lease.c.
+ * Coordinators that share a database, on virtual time. They run the real coordinator/core/failover/lease.c.
  * The database is a model: its rows and the conditions of its statements are those of
  * coordinator/store/postgres/runs.c.
  *
@@ -17,7 +17,7 @@
 #ifndef QUORATE_TESTS_LEASE_WORLD_H
 #define QUORATE_TESTS_LEASE_WORLD_H
 
-#include "coordinator/core/lease.h"
+#include "coordinator/core/failover/lease.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -126,7 +126,7 @@ BEGIN {
 	door[++n] = "^systemd/"; at[n] = "^proto/base/(service|journal)"
 	door[++n] = "^openssl/"; at[n] = "^(proto/(monitor/)?[^/]*|(probe|cli)/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
 	door[++n] = "^jansson";  at[n] = "^(proto|probe|cli|coordinator/([^c]|c[^o]|co[^r]))"
-	door[++n] = "^glib";     at[n] = "^coordinator/(calendar/(recurrence|zone)|registry/names)"
+	door[++n] = "^glib";     at[n] = "^coordinator/(calendar/(recurrence|zone)|registry/names/names)"
 	doors = n
 	# the only headers of the system that pure code needs
 	pure = "^(assert|errno|inttypes|limits|math|stdarg|stdbool|stddef|stdint|string)\\.h$"
@@ -192,7 +192,7 @@ layer ~ /^coordinator/ {
 }
 
 # Routes, grouping, acknowledgements and rechecks treat an outage alike, whichever alert carries it.
-FILENAME ~ /coordinator\/(core\/planner\/|notify\/(bundles|digests|due)|verdicts\/hosts|alerts\/(acknowledge|cause|companions|episodes|outages|outbox|people|review|shared_))/ &&
+FILENAME ~ /coordinator\/(core\/planner\/|notify\/(bundles|digests|due)|verdicts\/outage\/hosts|alerts\/(acknowledge|cause|companions|episodes|outages|outbox|people|review|shared_))/ &&
 /ALERT_(DOWN|FLAPPING|UNDETERMINED|FAILURES)/ {
 	fault("ask outage_is_carried_by() instead of comparing the kind of an alert")
 }

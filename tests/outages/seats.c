@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Three probes in three regions check a site, and the coordinator's watch judges their results. The probes never fail. */
-#include "coordinator/core/dispute.h"
-#include "coordinator/core/second_opinion.h"
+#include "coordinator/core/outage/dispute.h"
+#include "coordinator/core/outage/second_opinion.h"
 #include "quorate/reason.h"
 #include "tests/outages/outages.h"
 

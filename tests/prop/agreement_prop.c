@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The laws of core/agreement.h, with random seats, intervals, phases and delays, on virtual time. Intervals range from a hundredth
+ * The laws of core/thresholds/agreement.h, with random seats, intervals, phases and delays, on virtual time. Intervals range from a hundredth
  * of differs_after to four times it.
  */
 #include <stdarg.h>

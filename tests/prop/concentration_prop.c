@@ -9,7 +9,7 @@
 #include "tests/prop/rng.h"
 #include "tests/unit/size.h"
 
-#include "coordinator/core/concentration.h"
+#include "coordinator/core/probes/concentration.h"
 
 #define RUNS test_runs(3000)
 

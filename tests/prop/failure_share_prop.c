@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
-/* The law of core/failure_share.h, and the figures that docs/alerts.md states for it. The seeds are fixed, since the bounds are statistical. */
+/* The law of core/partial/failure_share.h, and the figures that docs/alerts.md states for it. The seeds are fixed, since the bounds are statistical. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/dispute.h"
-#include "coordinator/core/packet_loss.h"
+#include "coordinator/core/outage/dispute.h"
+#include "coordinator/core/partial/packet_loss.h"
 #include "quorate/duration.h"
 #include "tests/prop/rng.h"
 #include "tests/unit/size.h"

@@ -13,7 +13,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/forecast.h"
+#include "coordinator/core/thresholds/forecast.h"
 #include "quorate/duration.h"
 #include "tests/prop/rng.h"
 

@@ -14,7 +14,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/lease.h"
+#include "coordinator/core/failover/lease.h"
 #include "tests/prop/rng.h"
 #include "tests/unit/size.h"
 

@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/outlook.h"
+#include "coordinator/core/views/outlook.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The law of core/proof.h: a watch decides as one that has only the seats which count. */
+/* The law of core/probes/proof.h: a watch decides as one that has only the seats which count. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/quarantine.h"
+#include "coordinator/core/probes/quarantine.h"
 #include "tests/prop/rng.h"
 #include "tests/unit/size.h"
 

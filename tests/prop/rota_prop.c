@@ -14,7 +14,7 @@
 
 #include "tests/prop/rng.h"
 
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers/receivers.h"
 #include "coordinator/calendar/recurrence.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/second_opinion.h"
+#include "coordinator/core/outage/second_opinion.h"
 #include "coordinator/core/tolerance.h"
 
 #include <string.h>

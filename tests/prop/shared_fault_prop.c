@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
-/* The laws of coordinator/core/shared_fault.h, through a real watch, for all places and results of three and four seats. */
+/* The laws of coordinator/core/outage/shared_fault.h, through a real watch, for all places and results of three and four seats. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/dispute.h"
-#include "coordinator/core/shared_fault.h"
+#include "coordinator/core/outage/dispute.h"
+#include "coordinator/core/outage/shared_fault.h"
 #include "tests/unit/watch_kit.h"
 #include "tests/unit/size.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The laws of core/sightings.h, as the certificate alert shows them. The seats check in turn. In each phase of a history, each
+ * The laws of core/thresholds/sightings.h, as the certificate alert shows them. The seats check in turn. In each phase of a history, each
  * seat gets the old certificate never, always or now and then, and one seat may be intercepted.
  *
  * - The alert is open once a certificate has been seen in two intervals in a row.

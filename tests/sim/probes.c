@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "tests/sim/probes.h"
 
-#include "coordinator/core/sampling.h"
+#include "coordinator/core/partial/sampling.h"
 #include "probe/clock_jump.h"
 #include "probe/engine/schedule.h"
 #include "probe/engine/usual_time.h"

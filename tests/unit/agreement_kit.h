@@ -6,7 +6,7 @@
 #ifndef QUORATE_TESTS_AGREEMENT_KIT_H
 #define QUORATE_TESTS_AGREEMENT_KIT_H
 
-#include "coordinator/core/agreement.h"
+#include "coordinator/core/thresholds/agreement.h"
 #include "tests/unit/watch_kit.h"
 
 struct jury {

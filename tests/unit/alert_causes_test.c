@@ -5,7 +5,7 @@
 
 #include "coordinator/alerts/acknowledge.h"
 #include "coordinator/messages/effect.h"
-#include "coordinator/registry/secret_urls.h"
+#include "coordinator/registry/access/secret_urls.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"

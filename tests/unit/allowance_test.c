@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/allowance.h"
+#include "coordinator/core/probes/allowance.h"
 
 static const struct allowance_rates rates = {{100, 1000000, 2000}};
 

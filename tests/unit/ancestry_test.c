@@ -2,7 +2,7 @@
 /* After any change, the ancestors are those that a new search finds; and only few are searched. */
 #include "tests/unit/provider_kit.h"
 
-#include "coordinator/registry/silent_routes.h"
+#include "coordinator/registry/receivers/silent_routes.h"
 #include "coordinator/verdicts/ancestry.h"
 
 #include <dlfcn.h>

@@ -2,7 +2,7 @@
 /* Routes of `default` that select other organizations: each way of changing and of reading, with each kind of key. */
 #include "tests/unit/api_kit.h"
 
-#include "coordinator/registry/customer_guard.h"
+#include "coordinator/registry/receivers/customer_guard.h"
 #include "proto/base/member.h"
 
 enum caller { OPERATOR, BOTH, PROVIDER, CUSTOMER, CALLERS };

@@ -7,8 +7,8 @@
 #include "tests/unit/api_kit.h"
 #include "tests/unit/size.h"
 
-#include "coordinator/registry/choices.h"
-#include "coordinator/registry/enrolment.h"
+#include "coordinator/registry/names/choices.h"
+#include "coordinator/registry/access/enrolment.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"

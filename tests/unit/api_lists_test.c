@@ -2,7 +2,7 @@
 /* A list stays complete when the item that was listed last is removed. */
 #include "tests/unit/api_kit.h"
 
-#include "coordinator/registry/exclusions.h"
+#include "coordinator/registry/reporting/exclusions.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/maintenance.h"
 

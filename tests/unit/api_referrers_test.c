@@ -3,8 +3,8 @@
 #include "tests/unit/api_kit.h"
 
 #include "coordinator/registry/mutes.h"
-#include "coordinator/registry/referrers.h"
-#include "coordinator/registry/shared_graphs.h"
+#include "coordinator/registry/names/referrers.h"
+#include "coordinator/registry/access/shared_graphs.h"
 
 enum change { REMOVE, PRUNE, PRUNE_WITH_LISTS, MOVE, RENAME, NEW_EXTERNAL_ID, CHANGES };
 

@@ -9,7 +9,7 @@
 #include "tests/unit/api_kit.h"
 #include "tests/unit/size.h"
 
-#include "coordinator/registry/enrolment.h"
+#include "coordinator/registry/access/enrolment.h"
 #include "coordinator/registry/transaction.h"
 #include "coordinator/statuspages/mailing.h"
 #include "coordinator/api/coordinators.h"

@@ -9,7 +9,7 @@
 #include "coordinator/explain/alert_story.h"
 #include "coordinator/explain/audience.h"
 
-#include "coordinator/core/forecast.h"
+#include "coordinator/core/thresholds/forecast.h"
 #include "coordinator/core/probe_health.h"
 #include "quorate/reason.h"
 #include "quorate/attr.h"

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/lease.h"
+#include "coordinator/core/failover/lease.h"
 #include "tests/unit/watch_kit.h"
 
 #define GONE_MS 100000 /* the last answer of the database */

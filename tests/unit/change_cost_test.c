@@ -11,9 +11,9 @@
 #include "coordinator/registry/transaction.h"
 #include "tests/unit/verdicts_walks.h"
 
-#include "coordinator/registry/secret_urls.h"
+#include "coordinator/registry/access/secret_urls.h"
 #include "coordinator/registry/maintenance.h"
-#include "coordinator/registry/past.h"
+#include "coordinator/registry/organizations/past.h"
 #include "tests/unit/registry_shortcuts.h"
 
 #include <dlfcn.h>

@@ -6,9 +6,9 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/forecast.h"
-#include "coordinator/core/outage.h"
-#include "coordinator/core/unusual.h"
+#include "coordinator/core/thresholds/forecast.h"
+#include "coordinator/core/outage/outage.h"
+#include "coordinator/core/thresholds/unusual.h"
 #include "quorate/duration.h"
 #include "tests/unit/agreement_kit.h"
 

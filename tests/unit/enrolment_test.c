@@ -2,7 +2,7 @@
 /* Enrolment keys in the registry: what a key permits, and the seats of its probes. */
 #include "tests/unit/registry_kit.h"
 
-#include "coordinator/registry/enrolment.h"
+#include "coordinator/registry/access/enrolment.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/failures.h"
+#include "coordinator/core/partial/failures.h"
 #include "quorate/attr.h"
 
 static const struct failure_rule rule = {20000, 5, 20}; /* buckets of a second */

@@ -5,7 +5,7 @@
 
 #include "coordinator/notify/notify.h"
 #include "coordinator/registry/object.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers/receivers.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/monitor/files.h"

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/outage.h"
+#include "coordinator/core/outage/outage.h"
 #include "tests/unit/watch_kit.h"
 
 static void start_flaps(struct kit *k, int changes)

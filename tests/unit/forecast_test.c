@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/forecast.h"
+#include "coordinator/core/thresholds/forecast.h"
 #include "quorate/attr.h"
 #include "quorate/duration.h"
 

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/label.h"
+#include "coordinator/core/views/label.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/lease.h"
+#include "coordinator/core/failover/lease.h"
 
 #include <string.h>
 

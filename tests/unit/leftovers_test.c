@@ -2,9 +2,9 @@
 /* What becomes of each kind of object when its organization is pruned or removed, and when the name is used again. */
 #include "tests/unit/object_kit.h"
 
-#include "coordinator/registry/apply.h"
-#include "coordinator/registry/secret_urls.h"
-#include "coordinator/registry/past.h"
+#include "coordinator/registry/files/apply.h"
+#include "coordinator/registry/access/secret_urls.h"
+#include "coordinator/registry/organizations/past.h"
 
 #define NONE "{\"organizations\": []}"
 #define ACME "{\"organizations\": [{\"name\": \"acme\"}]}"

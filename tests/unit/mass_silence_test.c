@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "coordinator/core/probe_health.h"
-#include "coordinator/core/mass_silence.h"
+#include "coordinator/core/probes/mass_silence.h"
 #include "quorate/attr.h"
 
 static void test_how_many_are_too_many(void **state)

@@ -38,7 +38,7 @@
 #define WAS_UNKNOWN OPENING("undetermined", "unknown", "'code':'quorum.undetermined','text':'too few votes to confirm an outage'")
 #define CHANGE (&events[5])
 
-/* The changes of core/worsening.h, and their ends. */
+/* The changes of core/outage/worsening.h, and their ends. */
 static const struct {
 	const char *title;
 	struct sample sample;

@@ -4,7 +4,7 @@
 #include "tests/unit/registry_kit.h"
 
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/names.h"
+#include "coordinator/registry/names/names.h"
 #include "proto/base/rand.h"
 
 #define NFC "ガード"

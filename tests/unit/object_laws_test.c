@@ -6,8 +6,8 @@
 #include "tests/unit/object_kit.h"
 #include "tests/unit/size.h"
 
-#include "coordinator/registry/apply.h"
-#include "coordinator/registry/secret_urls.h"
+#include "coordinator/registry/files/apply.h"
+#include "coordinator/registry/access/secret_urls.h"
 #include "proto/monitor/files.h"
 
 /* ---- the laws of each kind */

@@ -3,10 +3,10 @@
 #ifndef QUORATE_TESTS_OBJECT_SAMPLES_H
 #define QUORATE_TESTS_OBJECT_SAMPLES_H
 
-#include "coordinator/registry/enrolment.h"
+#include "coordinator/registry/access/enrolment.h"
 #include "coordinator/registry/mutes.h"
-#include "coordinator/registry/seals.h"
-#include "coordinator/registry/shared_graphs.h"
+#include "coordinator/registry/reporting/seals.h"
+#include "coordinator/registry/access/shared_graphs.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/outage.h"
+#include "coordinator/core/outage/outage.h"
 #include "tests/unit/watch_kit.h"
 
 static int64_t started_at_ms;

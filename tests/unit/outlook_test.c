@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/outlook.h"
+#include "coordinator/core/views/outlook.h"
 
 #include <stdio.h>
 #include <string.h>

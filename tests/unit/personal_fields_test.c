@@ -11,7 +11,7 @@
 
 #include "coordinator/notify/channel.h"
 #include "coordinator/registry/object.h"
-#include "coordinator/registry/people_traces.h"
+#include "coordinator/registry/receivers/people_traces.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

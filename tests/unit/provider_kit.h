@@ -12,7 +12,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/registry/apply.h"
+#include "coordinator/registry/files/apply.h"
 #include "tests/unit/coordinator_kit.h"
 #include "tests/unit/verdicts_walks.h"
 

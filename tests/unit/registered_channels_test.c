@@ -8,7 +8,7 @@
 
 #include "coordinator/notify/forbidden_receivers.h"
 #include "coordinator/notify/channels/post.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers/receivers.h"
 #include "proto/base/text.h"
 #include "proto/capabilities.h"
 #include "tests/unit/registry_shortcuts.h"

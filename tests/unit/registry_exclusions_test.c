@@ -2,7 +2,7 @@
 /* Times that reports leave out: what is refused and why, whom they cover, and that they stay. */
 #include "tests/unit/registry_kit.h"
 
-#include "coordinator/registry/exclusions.h"
+#include "coordinator/registry/reporting/exclusions.h"
 #include "quorate/duration.h"
 
 static void two_monitors(struct world *w)

@@ -2,7 +2,7 @@
 /* Service level objectives in the registry: what is refused and why, to whom they belong, and that they stay. */
 #include "tests/unit/registry_kit.h"
 
-#include "coordinator/registry/objectives.h"
+#include "coordinator/registry/reporting/objectives.h"
 
 static void two_monitors(struct world *w)
 {

@@ -2,12 +2,12 @@
 /* What rotas and routes keep when their definitions are replaced, and when they come from a store of version 0.1.1. */
 #include "tests/unit/registry_kit.h"
 
-#include "coordinator/core/forecast.h"
+#include "coordinator/core/thresholds/forecast.h"
 #include "coordinator/core/probe_health.h"
-#include "coordinator/registry/apply_internal.h"
+#include "coordinator/registry/files/apply_internal.h"
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/receivers.h"
-#include "coordinator/registry/route_reasons.h"
+#include "coordinator/registry/receivers/receivers.h"
+#include "coordinator/registry/receivers/route_reasons.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 

@@ -14,7 +14,7 @@
 #include <cmocka.h>
 
 #include "coordinator/alerts/alerts.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers/receivers.h"
 #include "proto/base/task.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

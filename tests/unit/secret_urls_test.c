@@ -2,7 +2,7 @@
 /* Links with a secret: what the store has of them, when they end, and that a secret is good for one thing only. */
 #include "tests/unit/store_fixture.h"
 
-#include "coordinator/registry/secret_urls.h"
+#include "coordinator/registry/access/secret_urls.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/monitor.h"

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/sampling.h"
+#include "coordinator/core/partial/sampling.h"
 #include "coordinator/notify/direct.h"
 #include "coordinator/registry/transaction.h"
 #include "coordinator/statuspages/mailing.h"

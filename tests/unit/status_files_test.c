@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/registry/logo.h"
+#include "coordinator/registry/status_pages/logo.h"
 #include "coordinator/statuspages/brand.h"
 #include "coordinator/statuspages/files.h"
 #include "coordinator/statuspages/markup.h"

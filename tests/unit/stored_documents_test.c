@@ -12,7 +12,7 @@
 #include "coordinator/api/openapi/openapi.h"
 #include "coordinator/jobs/stored_job.h"
 #include "coordinator/notify/notify.h"
-#include "coordinator/registry/former.h"
+#include "coordinator/registry/reporting/former.h"
 #include "coordinator/registry/object.h"
 #include "coordinator/store/min_version.h"
 #include "coordinator/store/sqlite/sqlite.h"
@@ -48,17 +48,17 @@ static const struct {
 	{STORE_INCIDENT, "health/own_problems.c", NULL},
 	{STORE_DIGEST_WINDOW, "notify/digests.c", "void digests_note_sent("},
 	{STORE_MAIL_BUDGET, "notify/mail_budget.c", "void mail_budget_spend("},
-	{STORE_CENSUS, "registry/census.c", NULL},
-	{STORE_LINK, "registry/secret_urls.c", "void secret_urls_put("},
-	{STORE_FORMER_ORGANIZATION, "registry/past.c", "struct field former_fields[]"},
+	{STORE_CENSUS, "registry/organizations/census.c", NULL},
+	{STORE_LINK, "registry/access/secret_urls.c", "void secret_urls_put("},
+	{STORE_FORMER_ORGANIZATION, "registry/organizations/past.c", "struct field former_fields[]"},
 	{STORE_SUBSCRIBER, "statuspages/mailing.c", "void subscriber_store("},
 	{STORE_MAILING, "statuspages/mailing.c", "void mailing_store("},
 	{STORE_CLOCK_KIND, "store/retention_clock.c", "json_t *retention_clock_encode("},
-	{STORE_ACCEPTED, "verdicts/agreements.c", "void accept_value("},
-	{STORE_OUTAGE_CLOCK, "verdicts/timing_store.c", "} members[] = {"},
-	{STORE_PROOFS, "verdicts/proofs_store.c", "json_t *proofs_json("},
-	{STORE_QUARANTINE, "verdicts/quarantine_state.c", "json_t *case_json("},
-	{STORE_QUARANTINE, "verdicts/quarantine_state.c", "json_t *quarantine_json("},
+	{STORE_ACCEPTED, "verdicts/thresholds/agreements.c", "void accept_value("},
+	{STORE_OUTAGE_CLOCK, "verdicts/outage/timing_store.c", "} members[] = {"},
+	{STORE_PROOFS, "verdicts/probes/proofs_store.c", "json_t *proofs_json("},
+	{STORE_QUARANTINE, "verdicts/probes/quarantine_state.c", "json_t *case_json("},
+	{STORE_QUARANTINE, "verdicts/probes/quarantine_state.c", "json_t *quarantine_json("},
 };
 // clang-format on
 

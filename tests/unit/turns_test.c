@@ -14,7 +14,7 @@
 #include <cmocka.h>
 
 #include "coordinator/api/overview/versions.h"
-#include "coordinator/registry/secret_urls.h"
+#include "coordinator/registry/access/secret_urls.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/registry/internal.h"
 #include "proto/base/rand.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The laws of core/unjudged.h for each cause of missing votes, and those of core/planner/stand_in.h. */
+/* The laws of core/outage/unjudged.h for each cause of missing votes, and those of core/planner/stand_in.h. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "coordinator/verdicts/internal.h"
-#include "coordinator/verdicts/region_results.h"
+#include "coordinator/verdicts/views/region_results.h"
 #include "proto/base/text.h"
 #include "proto/result_text.h"
 #include "tests/unit/coordinator_kit.h"

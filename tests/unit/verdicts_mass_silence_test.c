@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Mass silence in the coordinator: which probes are missed, the one alert, and whose silence it
- * explains. core/mass_silence.c decides when it begins and ends. */
+ * explains. core/probes/mass_silence.c decides when it begins and ends. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>

@@ -9,7 +9,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/explain/target_addresses.h"
-#include "coordinator/verdicts/places.h"
+#include "coordinator/verdicts/probes/places.h"
 #include "proto/base/member.h"
 #include "proto/monitor/monitor.h"
 #include "tests/unit/coordinator_kit.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Quarantine in the coordinator: from the votes of real probes to the decision, seats, words and
- * what is stored. core/quarantine.c has the rule itself. Votes are given once and stay fresh for an
+ * what is stored. core/probes/quarantine.c has the rule itself. Votes are given once and stay fresh for an
  * hour, and the sessions run at later and later instants.
  */
 #include <stdarg.h>

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/verdicts/forecasts.h"
+#include "coordinator/verdicts/thresholds/forecasts.h"
 #include "coordinator/verdicts/internal.h"
 #include "tests/unit/coordinator_kit.h"
 

@@ -8,7 +8,7 @@
 
 #include "coordinator/calendar/month.h"
 #include "coordinator/registry/maintenance.h"
-#include "coordinator/registry/seals.h"
+#include "coordinator/registry/reporting/seals.h"
 #include "coordinator/reports/ledger_reading.h"
 #include "coordinator/verdicts/internal.h"
 #include "quorate/duration.h"

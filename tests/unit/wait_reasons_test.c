@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/verdicts/wait_reasons.h"
+#include "coordinator/verdicts/views/wait_reasons.h"
 #include "coordinator/verdicts/internal.h"
 #include "tests/unit/watch_kit.h"
 

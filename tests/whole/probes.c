@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "tests/whole/probes.h"
 
-#include "coordinator/core/sampling.h"
+#include "coordinator/core/partial/sampling.h"
 #include "probe/engine/schedule.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

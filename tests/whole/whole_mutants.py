@@ -8,9 +8,9 @@ whole_mutants.py source NAME   prints the changed copy of its source file
 """
 import sys
 
-OUTAGE, PLANNER = "coordinator/core/outage.c", "coordinator/core/planner/planner.c"
+OUTAGE, PLANNER = "coordinator/core/outage/outage.c", "coordinator/core/planner/planner.c"
 RECIPIENTS, ROUTES = "coordinator/core/planner/planner_recipients.c", "coordinator/core/planner/planner_routes.c"
-CLOCK = "coordinator/core/outage_clock.c"
+CLOCK = "coordinator/core/outage/outage_clock.c"
 LAST_MILE, WAKING = "tests/whole/last_mile/histories/", "tests/whole/waking/histories/"
 # The regional alert is taken for a digest, but is added to none.
 LONE_REGIONAL_WAITS = ("coordinator/notify/digests.c", "if (!b && !was_called &&",
@@ -37,12 +37,12 @@ MUTANTS = {
     "reason_of_the_warning": ("true", "coordinator/verdicts/evidence.c", "if (!alert_traits(kind)->crosses_limit)", "if (true)"),
     "wakes_off_duty": ("undisturbed", PLANNER, "r->worse && recipient->on_duty", "r->worse"),
     "slo_outlasts_outage": ("undisturbed", PLANNER, "r.only_first_steps = waking_outlasts_causes(alert) ||", "r.only_first_steps ="),
-    "pause_shrinks_budget": ("agreed", "coordinator/core/objective.c", "return member == MEMBER_PAUSED ||", "return member != MEMBER_PAUSED &&"),
-    "starts_when_confirmed": ("agreed", "coordinator/core/outage_times.c", "w->onset_ms != 0 ? w->onset_ms : now_ms", "now_ms"),
+    "pause_shrinks_budget": ("agreed", "coordinator/core/history/objective.c", "return member == MEMBER_PAUSED ||", "return member != MEMBER_PAUSED &&"),
+    "starts_when_confirmed": ("agreed", "coordinator/core/outage/outage_times.c", "w->onset_ms != 0 ? w->onset_ms : now_ms", "now_ms"),
     "lasts_until_closed": ("agreed", "coordinator/messages/notification_words.c", "alert->ended_wall_ms != UNSET ?", "false ?"),
-    "partial_renewal_closes": ("true", "coordinator/core/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),
-    "forecast_misses_certificate": ("true", "coordinator/verdicts/forecasts.c", "alerts_case(alerts, ALERT_CERTIFICATE, &wd->id)", "false"),
-    "forecast_follows_other_threshold": ("true", "coordinator/verdicts/forecasts.c", "if (is_forecast_of(alert, of))\n", "if (of == FORECAST_VALUE)\n"),
+    "partial_renewal_closes": ("true", "coordinator/core/thresholds/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),
+    "forecast_misses_certificate": ("true", "coordinator/verdicts/thresholds/forecasts.c", "alerts_case(alerts, ALERT_CERTIFICATE, &wd->id)", "false"),
+    "forecast_follows_other_threshold": ("true", "coordinator/verdicts/thresholds/forecasts.c", "if (is_forecast_of(alert, of))\n", "if (of == FORECAST_VALUE)\n"),
     "only_first_rise_wakes": ("notified", "coordinator/messages/effect.c", "message->wakes = must_wake && !wakes(message);", ""),
     # The last mile.
     "lone_regional_waits": ("reached", *LONE_REGIONAL_WAITS),
@@ -58,9 +58,9 @@ MUTANTS = {
     # The four guarantees.
     "clock_needs_quorum": ("total", CLOCK, " || unjudged_most_fail(w, &s->tally)", ""),
     "recovery_empties_clock": ("majority", CLOCK, ".level_ms = at_ms - effective_start(g, drain)", ".level_ms = 0"),
-    "pages_without_recheck": ("brief", "coordinator/core/recheck.c", "w->rule.rounds == 0", "true"),
+    "pages_without_recheck": ("brief", "coordinator/core/outage/recheck.c", "w->rule.rounds == 0", "true"),
     "pages_between_retries": ("brief", "coordinator/core/planner/waking.c", "max_i64(option->after_ms, RECONNECT_WAIT_MS)", "option->after_ms"),
-    "ban_hides_outage": ("unhindered", "coordinator/core/worsening.c", "state->is_ban && !ban", "false"),
+    "ban_hides_outage": ("unhindered", "coordinator/core/outage/worsening.c", "state->is_ban && !ban", "false"),
     # The five laws, and the table of when it is over.
     "only_same_kind_joins": ("alike", "coordinator/alerts/companions.c", "return alert_carries_outage(a, other);", "return other->kind == alert->kind;"),
     "relapse_wakes_again": ("once", PLANNER, "!(alert->only_resumed && history->episode.is_open)", "true"),

@@ -7,7 +7,7 @@
  */
 #include "coordinator/api/http/server.h"
 
-#include "coordinator/registry/quota.h"
+#include "coordinator/registry/organizations/quota.h"
 #include "coordinator/registry/registry.h"
 #include "proto/base/task.h"
 #include "proto/base/clock.h"

@@ -2,14 +2,14 @@
 /*
  * Browser session cookies. A cookie represents an API key, whose secret the browser does not keep,
  * and expires with that key. Its value is either the secret of a stored session
- * (registry/sessions.h), or is signed with the key's hash, which never leaves the coordinator.
- * Signed cookies come from older versions, and from logins while the store cannot write. For those,
- * only logouts are stored, until the cookie would have expired.
+ * (registry/access/sessions.h), or is signed with the key's hash, which never leaves the
+ * coordinator. Signed cookies come from older versions, and from logins while the store cannot
+ * write. For those, only logouts are stored, until the cookie would have expired.
  */
 #ifndef QUORATE_API_COOKIE_H
 #define QUORATE_API_COOKIE_H
 
-#include "coordinator/registry/sessions.h"
+#include "coordinator/registry/access/sessions.h"
 
 #define COOKIE_MS        SESSION_SHORT_MS /* the longest life of a signed cookie */
 #define COOKIE_TEXT_SIZE 128

@@ -11,15 +11,15 @@
 #include "coordinator/api/people.h"
 
 #include "coordinator/notify/channel.h"
-#include "coordinator/registry/enrolment.h"
-#include "coordinator/registry/exclusions.h"
+#include "coordinator/registry/access/enrolment.h"
+#include "coordinator/registry/reporting/exclusions.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
-#include "coordinator/registry/objectives.h"
-#include "coordinator/registry/receivers.h"
-#include "coordinator/registry/seals.h"
-#include "coordinator/registry/shared_graphs.h"
-#include "coordinator/registry/status_page.h"
+#include "coordinator/registry/reporting/objectives.h"
+#include "coordinator/registry/receivers/receivers.h"
+#include "coordinator/registry/reporting/seals.h"
+#include "coordinator/registry/access/shared_graphs.h"
+#include "coordinator/registry/status_pages/status_page.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

@@ -16,7 +16,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/facts_ja.h"
 #include "coordinator/explain/seat_words.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"

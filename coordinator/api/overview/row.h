@@ -3,9 +3,9 @@
 #ifndef QUORATE_API_OVERVIEW_ROW_H
 #define QUORATE_API_OVERVIEW_ROW_H
 
-#include "coordinator/verdicts/label.h"
+#include "coordinator/verdicts/views/label.h"
 
-#include "coordinator/verdicts/region_results.h"
+#include "coordinator/verdicts/views/region_results.h"
 #include "proto/base/buf.h"
 
 struct overview_row {

@@ -8,7 +8,7 @@
 #define QUORATE_API_OVERVIEW_USUAL_H
 
 #include "coordinator/coordinator.h"
-#include "coordinator/verdicts/region_results.h"
+#include "coordinator/verdicts/views/region_results.h"
 
 struct usual_response {
 	int64_t us; /* UNSET: the region has too few results */

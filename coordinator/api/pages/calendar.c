@@ -5,8 +5,8 @@
  */
 #include "coordinator/api/pages/pages.h"
 
-#include "coordinator/registry/secret_urls.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/access/secret_urls.h"
+#include "coordinator/registry/receivers/receivers.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

@@ -8,7 +8,7 @@
 #define QUORATE_PAGES_H
 
 #include "coordinator/api/api.h"
-#include "coordinator/registry/sessions.h"
+#include "coordinator/registry/access/sessions.h"
 
 /* A file of the dashboard as the build has made it (coordinator/web/build.mjs). `make WEB=0` links
  * none. */

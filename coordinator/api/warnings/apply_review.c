@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/warnings/apply_review.h"
 
-#include "coordinator/registry/receivers.h"
-#include "coordinator/registry/status_page.h"
+#include "coordinator/registry/receivers/receivers.h"
+#include "coordinator/registry/status_pages/status_page.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"

@@ -3,7 +3,7 @@
 #include "coordinator/api/warnings/internal.h"
 
 #include "coordinator/registry/remedies.h"
-#include "coordinator/registry/status_page.h"
+#include "coordinator/registry/status_pages/status_page.h"
 #include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/text.h"

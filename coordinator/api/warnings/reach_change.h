@@ -9,7 +9,7 @@
 #define QUORATE_API_WARNINGS_REACH_CHANGE_H
 
 #include "coordinator/coordinator.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers/receivers.h"
 
 /* Why an outage would notify nobody. */
 enum reach_gap {

@@ -2,7 +2,7 @@
 #include "coordinator/api/warnings/route_hours.h"
 
 #include "coordinator/calendar/recurrence.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 

@@ -3,7 +3,7 @@
 #ifndef QUORATE_API_WARNINGS_ROUTE_HOURS_H
 #define QUORATE_API_WARNINGS_ROUTE_HOURS_H
 
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers/receivers.h"
 
 /*
  * Writes NOW_WALL_MS to OUT, and one instant for each other combination of active routes in the

@@ -2,7 +2,7 @@
 /* The warnings about outages that would notify nobody, or fewer channels after a first route. */
 #include "coordinator/api/warnings/internal.h"
 
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

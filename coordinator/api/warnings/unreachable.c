@@ -3,9 +3,9 @@
 #include "coordinator/api/warnings/internal.h"
 
 #include "coordinator/notify/receiver_lookup.h"
-#include "coordinator/registry/receivers_people.h"
+#include "coordinator/registry/receivers/receivers_people.h"
 #include "coordinator/registry/remedies.h"
-#include "coordinator/registry/customer_routes.h"
+#include "coordinator/registry/receivers/customer_routes.h"
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

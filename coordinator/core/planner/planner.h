@@ -85,7 +85,7 @@
 #include "coordinator/core/planner/critical_phase.h"
 #include "coordinator/core/planner/due.h"
 #include "coordinator/core/planner/episode.h"
-#include "coordinator/core/outage.h"
+#include "coordinator/core/outage/outage.h"
 #include "quorate/duration.h"
 #include "quorate/list.h"
 #include "quorate/verdict.h"
