@@ -77,12 +77,29 @@ def test_ansible_downgrade(lab: Lab) -> None:
     """An older version is refused unless it is permitted."""
     rows = (("0.4.0", "0.3.0", False, "failed"), ("0.4.0", "0.3.0", True, "ok"), ("0.10.0", "0.9.0", False, "failed"),
             ("0.4.0+12.g0a1b2c3", "0.4.0+9.gf9e8d7c", False, "failed"), ("0.4.0+1.g0a1b2c3", "0.4.0", False, "failed"),
-            ("0.4.0+12.g0a1b2c3", "0.4.1", False, "ok"), ("0.4.0 (other files)", "0.4.0", False, "ok"), ("none", "0.3.0", False, "ok"))
+            ("0.4.0+12.g0a1b2c3", "0.4.1", False, "ok"), ("0.4.0 (other files)", "0.4.0", False, "ok"), ("none", "0.3.0", False, "ok"),
+            ("0.9.0+400.g0a1b2c3", "0.10.0", False, "ok"))
     results = local(lab, [{"import_tasks": ROOT + "/ansible/roles/packages/tasks/downgrade.yml", "vars": {
         "quorate_packages_plan": {"diff": {"before": {"quorate": before, "libpq5": "none"}, "after": {"quorate": after, "libpq5": "any"}}},
         "quorate_packages_allow_downgrade": allowed}} for before, after, allowed, _ in rows])
     equal(outcome(results), [row[3] for row in rows], "the outcomes")
     says(results[0], "quorate from 0.4.0 to 0.3.0", "quorate_packages_allow_downgrade")
+
+
+@needs(seconds=2)
+def test_ansible_newest_version(lab: Lab) -> None:
+    """Of the files in a folder, 0.10.0 is newer than any build of 0.9.0."""
+    for version in ("0.9.0", "0.9.0+400.g0a1b2c3", "0.10.0"):
+        write(lab.file(f"quorate-probe-{version}-linux-amd64"), "")
+        write(lab.file(f"quorate_{version}_amd64.deb"), "")
+    script = """import sys
+from ansible_collections.quorate.quorate.plugins.filter.static_binary import static_binary
+from ansible_collections.quorate.quorate.plugins.modules.package_offer import find
+print(static_binary(sys.argv[1], "amd64")["version"], find(sys.argv[1], "quorate", "amd64")[0])"""
+    env = environment(lab)
+    done = subprocess.run(["/usr/bin/python3", "-B", "-c", script, lab.dir], env={**env, "PYTHONPATH": env["ANSIBLE_COLLECTIONS_PATH"]},
+                          stdout=subprocess.PIPE, text=True, check=True)
+    equal(done.stdout.split(), ["0.10.0", "quorate=0.10.0"], "the chosen versions")
 
 
 def tasks_in(items: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:

@@ -30,11 +30,12 @@ cd "$dir/origin"
 expect() { # VERSION WHAT [DIRECTORY]
     found=$(cd "${3:-.}" && sh packaging/version.sh)
     [ "$found" = "$1" ] || { echo "$2: version $found, expected $1"; exit 1; }
+    dpkg --compare-versions "$found" gt 0.9.0+999.gfffffff || { echo "$2: dpkg sorts $found before a build of 0.9.0"; exit 1; }
 }
 expect_problems() { [ "$(compare_records | wc -l)" = "$1" ] || { echo "$2: expected $1 problems, found: $(compare_records)"; exit 1; }; }
 commit() { git add -A && git -c user.name=test -c user.email=test@example.com commit -q --allow-empty -m "$1"; }
 hash() { git rev-parse --short=7 HEAD; }
-dated() { git log -1 --format=1.2.0+0.t%ct.g%h; }
+dated() { git log -1 --format=0.10.0+0.t%ct.g%h; }
 expect_copies() { # OF-AN-ARCHIVE OF-A-SHALLOW-CLONE WHAT
     rm -rf ../archive ../shallow
     git archive --prefix=archive/ HEAD | tar -x -C ..
@@ -43,39 +44,39 @@ expect_copies() { # OF-AN-ARCHIVE OF-A-SHALLOW-CLONE WHAT
     expect "$2" "a shallow clone of $3" ../shallow
 }
 
-printf '## Unreleased\n\n## [1.2.0] - 2030-01-01\n\n## [1.1.0]\n' >CHANGELOG.md
-expect 1.2.0+0.dev "without git"
-mkdir -p ansible tests/released-interface/1.1.0
-echo '1.1.0 0123456' >tests/released
-echo 'version: 1.2.0' >ansible/galaxy.yml
+printf '## Unreleased\n\n## [0.10.0] - 2030-01-01\n\n## [0.9.0]\n' >CHANGELOG.md
+expect 0.10.0+0.dev "without git"
+mkdir -p ansible tests/released-interface/0.9.0
+echo '0.9.0 0123456' >tests/released
+echo 'version: 0.10.0' >ansible/galaxy.yml
 git init -q
 commit release
-expect "1.2.0+0.g$(hash)" "the commit of the heading"
+expect "0.10.0+0.g$(hash)" "the commit of the heading"
 expect_problems 0 "the commit of the heading"
 echo '- a change' >>CHANGELOG.md
 commit first
 commit second
-expect "1.2.0+2.g$(hash)" "two commits later"
+expect "0.10.0+2.g$(hash)" "two commits later"
 expect_copies "$(dated)" "$(dated)" "a commit without the tag"
 expect_problems 1 "a release that was not recorded"
 
-git tag v1.2.0
-expect 1.2.0 "the commit with the tag"
-expect_copies 1.2.0 1.2.0 "the commit with the tag"
+git tag v0.10.0
+expect 0.10.0 "the commit with the tag"
+expect_copies 0.10.0 0.10.0 "the commit with the tag"
 expect_problems 0 "the commit with the tag"
 touch new.c
-expect "1.2.0+0.g$(hash)" "the tag and an untracked file"
+expect "0.10.0+0.g$(hash)" "the tag and an untracked file"
 rm new.c
-echo "1.2.0 $(git rev-parse HEAD~1)" >>tests/released
-expect "1.2.0+1.g$(hash)" "the tag and a changed file, one commit after the recorded one"
+echo "0.10.0 $(git rev-parse HEAD~1)" >>tests/released
+expect "0.10.0+1.g$(hash)" "the tag and a changed file, one commit after the recorded one"
 commit record
 expect_copies "$(dated)" "$(dated)" "a commit after the release"
-mkdir tests/released-interface/1.2.0 tests/released-interface/1.3.0
+mkdir tests/released-interface/0.10.0 tests/released-interface/0.11.0
 expect_problems 1 "a later collection with the version of the release"
-echo 'version: 1.2.0+0.dev' >ansible/galaxy.yml
+echo 'version: 0.10.0+0.dev' >ansible/galaxy.yml
 expect_problems 0 "a recorded release"
-rmdir tests/released-interface/1.2.0
+rmdir tests/released-interface/0.10.0
 expect_problems 1 "a release without its interface"
-mkdir tests/released-interface/1.2.0
-echo '1.3.0 0123456' >>tests/released
+mkdir tests/released-interface/0.10.0
+echo '0.11.0 0123456' >>tests/released
 expect_problems 1 "a release without its heading"

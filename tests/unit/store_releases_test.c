@@ -9,7 +9,7 @@ static void versions_are_found_as_users_write_them(void **state UNUSED)
 {
 	static const char *const rows[][2] = {{"0.4.0", "0.4.0"}, {"v0.4.0", "0.4.0"},
 		{"0.4.0-1", "0.4.0"}, {"0.4.0+3.gabc1234", "0.4.0"},
-		{version_of_build, version_of_build}, {"0.4", ""}, {"0.4.01", ""},
+		{version_of_build, version_of_build}, {"0.4", ""}, {"0.4.01", ""}, {"0.1.10", ""},
 		{"0.4.0~rc1", ""}, {"99.0.0", ""}, {"v", ""}, {"", ""}};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
@@ -36,10 +36,18 @@ static void each_store_has_an_oldest_reader(void **state UNUSED)
 				strverscmp(r->name, rows[i].oldest) >= 0);
 }
 
+/* `rollback` names the first row that can read a store as the oldest. */
+static void releases_are_in_numeric_order(void **state UNUSED)
+{
+	for (size_t i = 1; i < releases_n; i++)
+		assert_true(strverscmp(releases[i - 1].name, releases[i].name) < 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(versions_are_found_as_users_write_them),
+		cmocka_unit_test(releases_are_in_numeric_order),
 		cmocka_unit_test(each_store_has_an_oldest_reader),
 	};
 
