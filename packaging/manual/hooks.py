@@ -77,10 +77,16 @@ def on_post_page(output: str, **_: Any) -> str:
 
 
 def on_post_build(config: Any) -> None:
-    """The index has each page both whole and by section. The whole pages would displace the sections, and so would headings without a text."""
+    """The index has each page both whole and by section. The whole pages would displace the sections, and so would headings without a text.
+    A heading such as "Custom domain" omits its subject, so each title begins with that of its page."""
     path = os.path.join(config["site_dir"], "search", "search_index.json")
     with open(path, encoding="utf-8") as file:
         index = json.load(file)
+    pages = {entry["location"]: entry["title"] for entry in index["docs"] if "#" not in entry["location"]}
     index["docs"] = [entry for entry in index["docs"] if "#" in entry["location"] and entry["text"]]
+    for entry in index["docs"]:
+        page = pages[entry["location"].partition("#")[0]]
+        if page.lower() not in entry["title"].lower():
+            entry["title"] = f"{page}: {entry['title']}"
     with open(path, "w", encoding="utf-8") as file:
         json.dump(index, file)
