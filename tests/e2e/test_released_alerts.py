@@ -167,6 +167,8 @@ def open_sample(lab: Lab, version: str) -> None:
     equal(set(stored), KINDS, "the kinds in the sample")
     for alerts in (shown, stored):  # the first review of the alerts derives it anew, before or after the request above
         alerts["objective"].pop("follows_outages", None)
+    for alert in (*shown.values(), *stored.values()):  # it is not stored, but worded for each response
+        alert["reason"].pop("display", None)
     regions = {kind: alert.pop("regions") for kind, alert in stored.items() if "regions" in alert}  # present votes, which need the probes
     for kind, alert in stored.items():
         equal(shown.get(kind), alert, f"the {kind} alert")
