@@ -122,7 +122,7 @@ def test_waking_sentence(lab: Lab) -> None:
     began = datetime.fromisoformat(c.api.must("GET", f"/api/v1/alerts/{case}")["started_at"]).timestamp()
     reload(c, wake_after=f"{int(time.time() - began) + 4}s")  # the wait ends after the last check
     page = wait_for(lambda: [text for d in pager.deliveries if "shop" in (text := d.json.get("payload", {}).get("summary", ""))], "the page", 60)[0]
-    check(page.endswith("; no probe could recheck it"), page)
+    check(page.endswith(": the connection was refused; no probe could recheck it"), page)
     says(shop, r"A wake-up alert was sent to acme/duty\.", key=key)
 
 

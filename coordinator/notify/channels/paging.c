@@ -3,6 +3,7 @@
 
 #include "coordinator/messages/notification_digest.h"
 #include "coordinator/messages/outage_facts.h"
+#include "coordinator/messages/notification_words.h"
 #include "coordinator/messages/short_reason.h"
 #include "coordinator/notify/notify.h"
 #include "proto/base/mem.h"
@@ -85,6 +86,17 @@ const char *paging_severity(enum severity severity)
 	return severity >= SEVERITY_WARNING ? severity_names[severity] : "error";
 }
 
+/* After the remark about a missing recheck, REASON would read as the cause of that. */
+static void append_with_reason(char **title, const struct notification *n, const char *reason)
+{
+	const char *remark = outage_facts_is_unchecked(&n->event.alert)
+				     ? strstr(n->headline, notification_unchecked[n->language])
+				     : NULL;
+	size_t length = remark ? (size_t)(remark - n->headline) : strlen(n->headline);
+
+	mem_append(title, "%.*s: %s%s", (int)length, n->headline, reason, n->headline + length);
+}
+
 /* An incident that stands for several alerts begins with what they share. */
 char *paging_title(const struct notification *n, enum page_action action)
 {
@@ -113,7 +125,7 @@ char *paging_title(const struct notification *n, enum page_action action)
 	else if (count > 1 || is_blind)
 		mem_append(&title, ja ? "%s。%s" : "%s; %s", reason, n->headline);
 	else
-		mem_append(&title, "%s: %s", n->headline, reason);
+		append_with_reason(&title, n, reason);
 	if (children && *children)
 		mem_append(&title, ja ? "。影響先: %s" : ". Also affected: %s", children);
 	char *clean = utf8_clean(title, strlen(title), TITLE_MAX_BYTES);
