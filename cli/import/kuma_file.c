@@ -83,7 +83,7 @@ static void note_missing_log(const char *path, FILE *err)
 
 int kuma_check_file(const char *path, FILE *err)
 {
-	char head[HEAD_BYTES + 1];
+	char head[HEAD_BYTES + 1] = "";
 	ssize_t n = strcmp(path, "-") == 0 ? -1 : read_head(path, head);
 	const char *what =
 		n == 0 ? "the file is empty, so Uptime Kuma may use MariaDB; see its db-config.json"

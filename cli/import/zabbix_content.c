@@ -75,22 +75,21 @@ static void expect_regex(struct import *im, const char *pointer, const char *reg
 }
 
 /* Expects that find() with OPERATOR and PATTERN succeeds, or fails. */
-static bool expect_found(struct import *im, const char *pointer, const char *operator,
-	const char * pattern, bool is_found)
+static bool expect_found(struct import *im, const char *pointer, const char *comparison,
+	const char *pattern, bool is_found)
 {
 	char *regex = NULL;
 
-	if (!*operator|| text_same(operator, "eq") || text_same(operator, "ne"))
-		expect_text(im, pointer, pattern, is_found != text_same(operator, "ne"));
-	else if (text_same(operator, "like") && !pointer)
+	if (!*comparison || text_same(comparison, "eq") || text_same(comparison, "ne"))
+		expect_text(im, pointer, pattern, is_found != text_same(comparison, "ne"));
+	else if (text_same(comparison, "like") && !pointer)
 		import_append(im, is_found ? "expect.body_contains" : "expect.body_not_contains",
 			json_string(pattern));
-	else if (text_same(operator, "like"))
+	else if (text_same(comparison, "like"))
 		regex = import_regex_quote(pattern, strlen(pattern));
-	else if (*pattern == '@') /* the name of a global regular expression */
-		return false;
-	else if (text_same(operator, "regexp") || text_same(operator, "iregexp"))
-		regex = mem_printf("(?m%s)%s", *operator== 'i' ? "i" : "", pattern);
+	else if ((text_same(comparison, "regexp") || text_same(comparison, "iregexp")) &&
+		 *pattern != '@') /* that begins the name of a global regular expression */
+		regex = mem_printf("(?m%s)%s", *comparison == 'i' ? "i" : "", pattern);
 	else
 		return false;
 	if (regex)
@@ -99,17 +98,20 @@ static bool expect_found(struct import *im, const char *pointer, const char *ope
 	return true;
 }
 
+/* COMPARISON is one of Zabbix's operators, such as "<>" or ">=". */
+static bool holds(double value, const char *comparison, double bound)
+{
+	if (value < bound)
+		return strchr(comparison, '<') != NULL;
+	return strchr(comparison, value > bound ? '>' : '=') != NULL;
+}
+
 static bool convert_find(struct import *im, const char *pointer, const json_t *term)
 {
 	const json_t *arguments = json_object_get(term, "arguments");
-	const char *operator= member_text_or_empty(term, "operator");
+	const char *comparison = member_text_or_empty(term, "operator");
 	double bound = zabbix_number(im, member_text_or_empty(term, "constant"));
-	bool if_absent = strchr(operator, 0<bound    ? '<'
-					  : 0> bound ? '>'
-						     : '=') != NULL,
-	     if_found = strchr(operator, 1<bound    ? '<'
-					 : 1> bound ? '>'
-						    : '=') != NULL;
+	bool if_absent = holds(0, comparison, bound), if_found = holds(1, comparison, bound);
 	char *pattern = zabbix_expand(im, value_text(json_array_get(arguments, 2), "", ""));
 	bool is_converted =
 		!isnan(bound) && if_absent != if_found && *pattern && !zabbix_has_macro(pattern) &&
@@ -140,10 +142,10 @@ static bool convert_equality(struct import *im, const char *pointer, const json_
 static bool convert_bound(
 	struct import *im, const char *pointer, const json_t *term, bool is_critical)
 {
-	const char *operator= member_text_or_empty(term, "operator"),
+	const char *comparison = member_text_or_empty(term, "operator"),
 		   *place = pointer ? "expect.value.json" : "expect.value.regex";
 	double bound = zabbix_number(im, member_text_or_empty(term, "constant"));
-	char *path = mem_printf("expect.value.%s.%s", *operator== '>' ? "above" : "below",
+	char *path = mem_printf("expect.value.%s.%s", *comparison == '>' ? "above" : "below",
 		is_critical ? "critical" : "warning");
 	json_t *source = json_string(pointer ? pointer : NUMBER_ALONE);
 	bool is_free =
@@ -151,8 +153,8 @@ static bool convert_bound(
 		(!import_get(im, "expect.value") || json_equal(import_get(im, place), source));
 
 	if (is_free) {
-		if (operator[1] == '=') /* an inclusive bound is moved by a millionth */
-			bound += *operator== '>' ? -1e-6 : 1e-6;
+		if (comparison[1] == '=') /* an inclusive bound is moved by a millionth */
+			bound += *comparison == '>' ? -1e-6 : 1e-6;
 		import_set(im, place, json_incref(source));
 		import_set(im, path, json_real(bound));
 	}
@@ -165,17 +167,17 @@ static enum zabbix_outcome convert_term(
 	struct import *im, const char *pointer, const json_t *term, bool is_critical)
 {
 	const char *function = member_text_or_empty(term, "function"),
-		   *operator= member_text_or_empty(term, "operator"),
+		   *comparison = member_text_or_empty(term, "operator"),
 		   *window = value_text(
 			   json_array_get(json_object_get(term, "arguments"), 0), "", "");
 	bool is_last = !*window || text_same(window, "#1"),
-	     is_equality = text_same(operator, "=") || text_same(operator, "<>");
+	     is_equality = text_same(comparison, "=") || text_same(comparison, "<>");
 
 	if (text_same(function, "find") && is_last)
 		return convert_find(im, pointer, term) ? ZABBIX_OUTAGE : ZABBIX_LEFT;
 	if (text_same(function, "last") && is_last && is_equality)
 		return convert_equality(im, pointer, term) ? ZABBIX_OUTAGE : ZABBIX_LEFT;
-	if (text_same(function, "last") && is_last && *operator!= '=')
+	if (text_same(function, "last") && is_last && *comparison != '=')
 		return convert_bound(im, pointer, term, is_critical) ? ZABBIX_THRESHOLD
 								     : ZABBIX_LEFT;
 	return ZABBIX_LEFT;
