@@ -3,7 +3,7 @@
 #include "coordinator/jobs/internal.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/verdicts/dismissal.h"
+#include "coordinator/verdicts/heartbeats/dismissal.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

@@ -3,8 +3,8 @@
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/registry/reporting/former.h"
-#include "coordinator/verdicts/dismissal.h"
-#include "coordinator/verdicts/job_alert.h"
+#include "coordinator/verdicts/heartbeats/dismissal.h"
+#include "coordinator/verdicts/heartbeats/job_alert.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/leaky_bucket.h"

@@ -19,7 +19,7 @@
 #include "coordinator/core/budget.h"
 #include "coordinator/core/history/ledger.h"
 #include "coordinator/core/probe_health.h"
-#include "coordinator/core/mass_flip.h"
+#include "coordinator/core/probes/mass_flip.h"
 #include "coordinator/core/probes/quarantine.h"
 #include "coordinator/core/probes/mass_silence.h"
 #include "coordinator/core/probes/participation.h"

@@ -17,7 +17,7 @@
 #include "coordinator/verdicts/thresholds/baselines.h"
 #include "coordinator/verdicts/probes/browser_load.h"
 #include "coordinator/verdicts/thresholds/certificates.h"
-#include "coordinator/verdicts/dismissal.h"
+#include "coordinator/verdicts/heartbeats/dismissal.h"
 #include "coordinator/verdicts/views/pictures.h"
 #include "coordinator/verdicts/outage/second_opinions.h"
 #include "coordinator/verdicts/outage/timing_store.h"

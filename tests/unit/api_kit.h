@@ -27,7 +27,7 @@
 #include "coordinator/notify/unknown_organizations.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/statuspages/statuspages.h"
-#include "coordinator/verdicts/job_alert.h"
+#include "coordinator/verdicts/heartbeats/job_alert.h"
 #include "coordinator/verdicts/probes/offline.h"
 #include "coordinator/verdicts/probes/drain.h"
 #include "coordinator/verdicts/views/label.h"

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/mass_flip.h"
+#include "coordinator/core/probes/mass_flip.h"
 #include "tests/unit/watch_kit.h"
 
 static void test_what_is_a_mass(void **state)

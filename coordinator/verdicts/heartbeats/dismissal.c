@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/verdicts/dismissal.h"
+#include "coordinator/verdicts/heartbeats/dismissal.h"
 
 #include "coordinator/verdicts/internal.h"
 #include "proto/alert_closing.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Handles mass flips (core/mass_flip.h), in which many monitors change state at once. Counts the
- * changes per organization and overall. During a mass flip, each change is rechecked before its
+ * Handles mass flips (core/probes/mass_flip.h), in which many monitors change state at once. Counts
+ * the changes per organization and overall. During a mass flip, each change is rechecked before its
  * alert opens or closes. One organization's failures are no reason to doubt another's, so an
  * overall mass flip needs changes in several.
  */

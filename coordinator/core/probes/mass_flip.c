@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/core/mass_flip.h"
+#include "coordinator/core/probes/mass_flip.h"
 
 void mass_flip_record(struct mass_flip *f, int64_t now_ms)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/verdicts/job_alert.h"
+#include "coordinator/verdicts/heartbeats/job_alert.h"
 
 #include "coordinator/verdicts/internal.h"
 #include "proto/base/clock.h"
