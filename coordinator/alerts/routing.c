@@ -5,7 +5,7 @@
 #include "coordinator/notify/channel.h"
 #include "coordinator/registry/names/names.h"
 #include "coordinator/registry/receivers/customer_routes.h"
-#include "coordinator/registry/receivers/rota_ways.h"
+#include "coordinator/registry/on_call/rota_ways.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 

@@ -3,7 +3,7 @@
  * The availability in a period. The ledgers of the monitors are read one after the other, so that
  * neither the store nor the loop is held; then those of monitors that were removed, since the
  * period was theirs, too. Each second counts for the service and the labels that its monitor had
- * then (registry/reporting/former.h). core/history/ledger.c counts.
+ * then (registry/reporting/former.h). core/availability/ledger.c counts.
  */
 #include "coordinator/api/availability.h"
 

@@ -6,7 +6,7 @@
 
 #include "coordinator/api/handlers.h"
 #include "coordinator/calendar/period.h"
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 
 #define REPORT_PERIOD_QUERY "month quarter year from to hours"
 

@@ -9,7 +9,7 @@
 #include "coordinator/api/warnings/review.h"
 #include "coordinator/registry/files/leftovers.h"
 #include "coordinator/registry/references.h"
-#include "coordinator/registry/access/secret_fitting.h"
+#include "coordinator/registry/secrets/secret_fitting.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/task.h"

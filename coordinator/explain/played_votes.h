@@ -4,7 +4,7 @@
 #ifndef QUORATE_EXPLAIN_PLAYED_VOTES_H
 #define QUORATE_EXPLAIN_PLAYED_VOTES_H
 
-#include "coordinator/core/history/rehearsal.h"
+#include "coordinator/core/availability/rehearsal.h"
 #include "quorate/id.h"
 
 #include <jansson.h>

@@ -6,7 +6,7 @@
 #ifndef QUORATE_EXPLAIN_REGIONAL_OUTAGES_H
 #define QUORATE_EXPLAIN_REGIONAL_OUTAGES_H
 
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 
 /* The checks of one region in a minute or an hour. At least one has succeeded or failed. */
 struct check_step {

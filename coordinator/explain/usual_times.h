@@ -4,7 +4,7 @@
 #ifndef QUORATE_EXPLAIN_USUAL_TIMES_H
 #define QUORATE_EXPLAIN_USUAL_TIMES_H
 
-#include "coordinator/core/history/rehearsal.h"
+#include "coordinator/core/availability/rehearsal.h"
 
 #include <jansson.h>
 

@@ -3,7 +3,7 @@
 #ifndef QUORATE_LEDGER_READING_H
 #define QUORATE_LEDGER_READING_H
 
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 #include "coordinator/registry/reporting/former.h"
 #include "coordinator/store/ledger.h"
 

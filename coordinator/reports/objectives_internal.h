@@ -5,7 +5,7 @@
 #define QUORATE_OBJECTIVES_INTERNAL_H
 
 #include "coordinator/core/alert.h"
-#include "coordinator/core/history/objective.h"
+#include "coordinator/core/availability/objective.h"
 #include "coordinator/reports/ledger_reading.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/registry/reporting/former.h"

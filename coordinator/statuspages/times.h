@@ -7,7 +7,7 @@
 #ifndef QUORATE_STATUSPAGES_TIMES_H
 #define QUORATE_STATUSPAGES_TIMES_H
 
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 
 #define STATUS_DAYS 90
 

@@ -7,7 +7,7 @@
 
 #include "coordinator/core/outage/outage_times.h"
 #include "coordinator/verdicts/thresholds/agreements.h"
-#include "coordinator/verdicts/history/backfill.h"
+#include "coordinator/verdicts/availability/backfill.h"
 #include "coordinator/verdicts/thresholds/baselines.h"
 #include "coordinator/verdicts/thresholds/certificates.h"
 #include "coordinator/verdicts/early_checks.h"

@@ -17,7 +17,7 @@
 #include "coordinator/core/probes/concentration.h"
 #include "coordinator/core/assign.h"
 #include "coordinator/core/budget.h"
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 #include "coordinator/core/probe_health.h"
 #include "coordinator/core/probes/mass_flip.h"
 #include "coordinator/core/probes/quarantine.h"

@@ -13,7 +13,7 @@
 #include "coordinator/registry/receivers/receivers.h"
 #include "coordinator/verdicts/thresholds/agreements.h"
 #include "coordinator/verdicts/ancestry.h"
-#include "coordinator/verdicts/history/backfill.h"
+#include "coordinator/verdicts/availability/backfill.h"
 #include "coordinator/verdicts/thresholds/baselines.h"
 #include "coordinator/verdicts/probes/browser_load.h"
 #include "coordinator/verdicts/thresholds/certificates.h"

@@ -6,7 +6,7 @@
 #ifndef QUORATE_VERDICTS_H
 #define QUORATE_VERDICTS_H
 
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 #include "coordinator/core/probe_health.h"
 #include "coordinator/registry/registry.h"
 #include "proto/messages.h"

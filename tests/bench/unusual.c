@@ -6,7 +6,7 @@
  * The code is that of the coordinator: roll-ups and their percentiles, the limits, the voters, the quorum and the alert. Each seat
  * of a monitor is one path. Every alert on the unchanged paths counts as needless, even if the paths really were slower.
  */
-#include "coordinator/core/history/rehearsal.h"
+#include "coordinator/core/availability/rehearsal.h"
 #include "coordinator/core/rule.h"
 #include "coordinator/explain/usual_times.h"
 #include "coordinator/store/history_steps.h"

@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 #include "quorate/attr.h"
 #include "tests/prop/rng.h"
 

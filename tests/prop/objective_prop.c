@@ -12,7 +12,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/history/objective.h"
+#include "coordinator/core/availability/objective.h"
 #include "quorate/attr.h"
 #include "quorate/duration.h"
 #include "tests/prop/rng.h"

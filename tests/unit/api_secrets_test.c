@@ -2,7 +2,7 @@
 /* A new value of a secret that many monitors use is validated in steps, and with the same outcome. */
 #include "tests/unit/api_kit.h"
 
-#include "coordinator/registry/access/secret_fitting.h"
+#include "coordinator/registry/secrets/secret_fitting.h"
 #include "coordinator/registry/transaction.h"
 
 #include <dlfcn.h>

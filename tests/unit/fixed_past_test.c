@@ -7,7 +7,7 @@
 #include "tests/unit/api_kit.h"
 
 #include "coordinator/calendar/month.h"
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 #include "coordinator/store/ledger.h"
 #include "quorate/duration.h"
 #include "tests/prop/rng.h"

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/history/rehearsal.h"
+#include "coordinator/core/availability/rehearsal.h"
 #include "tests/unit/watch_kit.h"
 
 #define VOTES_MAX 400

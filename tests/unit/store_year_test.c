@@ -7,7 +7,7 @@
 #include "tests/unit/store_fixture.h"
 #include "tests/unit/size.h"
 
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 #include "coordinator/store/history.h"
 #include "quorate/verdict.h"
 #include "tests/prop/rng.h"

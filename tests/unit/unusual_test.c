@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/core/history/rehearsal.h"
+#include "coordinator/core/availability/rehearsal.h"
 #include "coordinator/store/history_steps.h"
 #include "quorate/duration.h"
 

@@ -37,7 +37,7 @@ MUTANTS = {
     "reason_of_the_warning": ("true", "coordinator/verdicts/evidence.c", "if (!alert_traits(kind)->crosses_limit)", "if (true)"),
     "wakes_off_duty": ("undisturbed", PLANNER, "r->worse && recipient->on_duty", "r->worse"),
     "slo_outlasts_outage": ("undisturbed", PLANNER, "r.only_first_steps = waking_outlasts_causes(alert) ||", "r.only_first_steps ="),
-    "pause_shrinks_budget": ("agreed", "coordinator/core/history/objective.c", "return member == MEMBER_PAUSED ||", "return member != MEMBER_PAUSED &&"),
+    "pause_shrinks_budget": ("agreed", "coordinator/core/availability/objective.c", "return member == MEMBER_PAUSED ||", "return member != MEMBER_PAUSED &&"),
     "starts_when_confirmed": ("agreed", "coordinator/core/outage/outage_times.c", "w->onset_ms != 0 ? w->onset_ms : now_ms", "now_ms"),
     "lasts_until_closed": ("agreed", "coordinator/messages/notification_words.c", "alert->ended_wall_ms != UNSET ?", "false ?"),
     "partial_renewal_closes": ("true", "coordinator/core/thresholds/sightings.c", "c->intermittent && c->misses <", "false && c->misses <"),

@@ -6,7 +6,7 @@
 #include "coordinator/registry/receivers/consequences.h"
 #include "coordinator/registry/receivers/customer_routes.h"
 #include "coordinator/registry/names/empty_selectors.h"
-#include "coordinator/registry/receivers/rota_ways.h"
+#include "coordinator/registry/on_call/rota_ways.h"
 #include "coordinator/registry/status_pages/status_page.h"
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"

@@ -9,7 +9,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers/customer_routes.h"
 #include "coordinator/registry/receivers/customer_guard.h"
-#include "coordinator/registry/receivers/rota_ways.h"
+#include "coordinator/registry/on_call/rota_ways.h"
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

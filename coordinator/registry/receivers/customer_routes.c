@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/receivers/customer_routes.h"
 
-#include "coordinator/registry/receivers/rota_ways.h"
+#include "coordinator/registry/on_call/rota_ways.h"
 #include "proto/base/member.h"
 
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 #include "proto/base/i18n.h"
 #include "proto/base/nearest.h"
 #include "coordinator/registry/receivers/customer_routes.h"
-#include "coordinator/registry/receivers/rota_ways.h"
+#include "coordinator/registry/on_call/rota_ways.h"
 #include "coordinator/registry/receivers/route_reasons.h"
 
 #include "proto/base/clock.h"

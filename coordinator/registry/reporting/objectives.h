@@ -21,7 +21,7 @@ struct objective {
 };
 extern const struct schema objective_schema;
 
-/* In thousandths of a percent, as coordinator/core/history/ledger.h has shares. */
+/* In thousandths of a percent, as coordinator/core/availability/ledger.h has shares. */
 int64_t objective_target(const struct objective *o);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/registry/receivers/rota_ways.h"
+#include "coordinator/registry/on_call/rota_ways.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

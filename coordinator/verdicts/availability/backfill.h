@@ -2,7 +2,7 @@
 /*
  * Adds outages to the periods for which the ledger has no state, because the coordinator was
  * stopped or cut off from its probes. They are reconstructed from the results that the probes have
- * buffered (core/history/hindsight.h), and raise no alert.
+ * buffered (core/availability/hindsight.h), and raise no alert.
  */
 #ifndef QUORATE_VERDICTS_BACKFILL_H
 #define QUORATE_VERDICTS_BACKFILL_H

@@ -9,7 +9,7 @@
 #ifndef QUORATE_CORE_HINDSIGHT_H
 #define QUORATE_CORE_HINDSIGHT_H
 
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 #include "coordinator/core/watch.h"
 
 /* Consecutive checks of one seat with the same outcome. */

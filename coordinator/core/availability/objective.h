@@ -14,7 +14,7 @@
 #ifndef QUORATE_CORE_OBJECTIVE_H
 #define QUORATE_CORE_OBJECTIVE_H
 
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 #include "quorate/verdict.h"
 
 /*

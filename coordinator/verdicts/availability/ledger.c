@@ -11,7 +11,7 @@
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/reporting/seals.h"
 #include "coordinator/store/ledger.h"
-#include "coordinator/verdicts/history/backfill.h"
+#include "coordinator/verdicts/availability/backfill.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/shown_state.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/core/history/hindsight.h"
+#include "coordinator/core/availability/hindsight.h"
 
 #include "coordinator/core/watch_internal.h"
 

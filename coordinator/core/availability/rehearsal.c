@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/core/history/rehearsal.h"
+#include "coordinator/core/availability/rehearsal.h"
 
 #include "quorate/minmax.h"
 

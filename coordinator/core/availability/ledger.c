@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/core/history/ledger.h"
+#include "coordinator/core/availability/ledger.h"
 
 #include "quorate/minmax.h"
 

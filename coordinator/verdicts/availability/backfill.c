@@ -4,9 +4,9 @@
  * within a confirmed outage. When no more arrive, its ledger is read, and rewritten from the first
  * changed second on, so that the newest state is still the last row. One ledger is read at a time.
  */
-#include "coordinator/verdicts/history/backfill.h"
+#include "coordinator/verdicts/availability/backfill.h"
 
-#include "coordinator/core/history/hindsight.h"
+#include "coordinator/core/availability/hindsight.h"
 #include "coordinator/core/outage/outage_times.h"
 #include "coordinator/store/ledger.h"
 #include "proto/base/clock.h"

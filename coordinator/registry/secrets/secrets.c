@@ -9,7 +9,7 @@
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
-#include "coordinator/registry/access/secret_fitting.h"
+#include "coordinator/registry/secrets/secret_fitting.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/core/history/objective.h"
+#include "coordinator/core/availability/objective.h"
 
 #include "quorate/duration.h"
 #include "quorate/minmax.h"
