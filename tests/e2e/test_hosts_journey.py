@@ -170,8 +170,8 @@ class Journey(World):
 def step_quick_start(j: Journey) -> None:
     """the quick start with the previous release, monitors of the intranet, and a channel"""
     j.paste("\n".join(block(QUICKSTART, "sh", "apt install").splitlines()[:-1]))  # the last command follows the alerts
-    j.append(PROBE, phrase(QUICKSTART, "allow: ") + "\n")
-    j.paste(phrase(QUICKSTART, "reload quorate-probe"))
+    j.append(PROBE, "allow: [10.0.0.0/8]\n")  # `setup --allow` needs 0.10.0
+    j.paste("sudo systemctl reload quorate-probe")
     wait_for(lambda: "10.0.0.0/8" in j.server.sh("quorate probe show local-1 -o json"), "the probe to announce its networks")
     for name in INTRANET:
         j.paste(phrase(QUICKSTART, "wiki.corp.example").replace("wiki.corp.example", name) + " --interval 10s")
@@ -200,6 +200,7 @@ def step_roll_back(j: Journey) -> None:
 def step_upgrade_again(j: Journey) -> None:
     """the second upgrade, of a state that both versions have written"""
     j.manual.upgrade()
+    j.paste(phrase(QUICKSTART, "setup --allow"))
     check_running(j.server, j.new, j.all_up())
     j.outage("blog.example.com")
 
