@@ -2,12 +2,14 @@
 #include "coordinator/messages/outage_facts.h"
 
 #include "coordinator/explain/audience.h"
+#include "coordinator/explain/facts_ja.h"
 #include "coordinator/messages/effect.h"
 #include "coordinator/messages/one_seat.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
+#include "proto/seat_noun.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
 #include "quorate/sentence.h"
@@ -88,6 +90,21 @@ const json_t *outage_facts_vote(const json_t *votes)
 	return found;
 }
 
+/* Without votes, a reason calls its seats regions (proto/seat_noun.h). */
+static void copy_seats(json_t *entry, const json_t *document)
+{
+	static const char *const place[] = {"seat", "region", NULL};
+	const json_t *votes = json_object_get(document, "votes"), *vote;
+	size_t i;
+
+	if (!facts_may_mention_seats(value_text(document, "reason.code", NULL)) ||
+		seats_are_regions(votes))
+		return;
+	json_array_foreach (votes, i, vote)
+		json_array_append_new(
+			member_or_add(entry, "votes", json_array), json_pick(vote, place));
+}
+
 void outage_facts_copy(json_t *entry, const json_t *document)
 {
 	static const char *const times[] = {"down_since", "changed_at", NULL};
@@ -95,6 +112,7 @@ void outage_facts_copy(json_t *entry, const json_t *document)
 
 	if (value_at(document, "quorum." RECHECK_TIMED_OUT))
 		json_object_set_new(entry, "quorum", json_pack("{s:b}", RECHECK_TIMED_OUT, true));
+	copy_seats(entry, document);
 	one_seat_copy(entry, document);
 	if (alert_view_of(document).kind != ALERT_FLAPPING)
 		return;

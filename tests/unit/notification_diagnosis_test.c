@@ -294,6 +294,32 @@ static void a_digest_states_a_shared_trace_once(void **state UNUSED)
 	}
 }
 
+static void a_digest_with_new_alerts_states_only_their_trace(void **state UNUSED)
+{
+	static const struct event reminder = {"reminder", "alert.reminder", "", false};
+	json_t *messages[] = {message_of(&traced, &reminder), message_of(&traced, &reminder),
+		message_of(&plain, events)};
+
+	json_incref(messages[0]);
+	json_incref(messages[1]);
+	assert_text(chat(digest_of(messages, 3), (struct notification_style){0}, &chat_plain), NULL,
+		"Where it stops");
+	assert_text(chat(digest_of(messages, 2), (struct notification_style){0}, &chat_plain),
+		"Where it stops", NULL);
+}
+
+static void a_digest_calls_two_seats_of_one_region_locations(void **state UNUSED)
+{
+	static const struct sample differs = {.kind = "differs",
+		.code = "same.differs",
+		.text = "2 of 3 seats see 4; others: 5",
+		.more = "'votes':[{'seat':0,'region':'a'},{'seat':1,'region':'a'}]"};
+	json_t *messages[] = {message_of(&differs, events), message_of(&plain, events)};
+
+	assert_text(chat(digest_of(messages, 2), (struct notification_style){0}, &chat_plain),
+		"2 of 3 locations see 4", "regions see");
+}
+
 static void pagerduty_gets_the_facts_as_data(void **state UNUSED)
 {
 	static char key[] = "key";
@@ -330,6 +356,8 @@ int main(void)
 		cmocka_unit_test(the_link_survives_every_limit),
 		cmocka_unit_test(a_digest_states_a_shared_change_once),
 		cmocka_unit_test(a_digest_states_a_shared_trace_once),
+		cmocka_unit_test(a_digest_with_new_alerts_states_only_their_trace),
+		cmocka_unit_test(a_digest_calls_two_seats_of_one_region_locations),
 		cmocka_unit_test(pagerduty_gets_the_facts_as_data),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -387,9 +387,11 @@ char *digest_compose(struct digest_item *items, size_t n, const struct digest_fr
 	json_object_set_new(data, "organization", only_organization(items, n));
 	json_object_set_new(data, "organizations", json_integer((json_int_t)organizations));
 	shared_certificates_add(data, items, n);
-	shared_changes_add(data, items, count_up_to(items, n, GROUP_OPENED));
-	/* A trace arrives after the opening, so reminders and changes have to carry it too. */
-	shared_path_add(data, items, count_up_to(items, n, GROUP_CHANGED));
+	size_t opened = count_up_to(items, n, GROUP_OPENED);
+	shared_changes_add(data, items, opened);
+	/* A trace arrives after the opening, so reminders and changes have to carry it too. Beside
+	 * new alerts, however, it would read as their diagnosis. */
+	shared_path_add(data, items, opened > 0 ? opened : count_up_to(items, n, GROUP_CHANGED));
 	json_object_set_new(data, "alerts", l.alerts);
 	json_object_set_new(data, "notices", l.notices);
 	json_object_set_new(data, "url", list_url(l.url, frame->id));
