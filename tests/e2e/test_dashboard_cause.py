@@ -4,7 +4,7 @@ import re
 from urllib.parse import quote
 
 from browser import Browser, press
-from lab import Lab, check, equal, wait_for
+from lab import REGIONS, Lab, check, equal, wait_for
 from needs import needs
 from peers import Site
 from test_ack import look as look_plain
@@ -69,3 +69,22 @@ def test_dashboard_cause(lab: Lab) -> None:
         check(not any(word in texts for word in {"127.0.0.1", *CUSTOMERS} - {name}), f"{name} reads only of itself: {texts}")
     browser.click("[aria-label='Acknowledge 6 monitors on 127.0.0.1']")
     browser.wait_text(".toast", "Alerts acknowledged: 9")
+
+
+@needs("browser", "slow", seconds=15)
+def test_dashboard_cause_regions(lab: Lab) -> None:
+    """The entry of a server names regions only if they are those of each of its monitors."""
+    c = lab.coordinator().start()
+    lab.trio(c)
+    site = Site(lab, rules="location /down { return 503; }")
+    tokyo, frankfurt, virginia = REGIONS.values()
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    for name in ("shop", "blog"):
+        lab.monitor(c, name, "http", f"{site.url}down/{name}", regions=[tokyo, frankfurt], quorum={"seats": 2})
+    browser.wait_text(".problems tbody th", "2 monitors on 127.0.0.1")
+    browser.wait_text(".problems", "2 of 2")
+    wiki = lab.monitor(c, "wiki", "http", f"{site.url}down/wiki", regions=[frankfurt, virginia], quorum={"seats": 2})
+    lab.wait_state(c, wiki, "down")
+    browser.wait_text(".problems tbody th", "3 monitors on 127.0.0.1")
+    browser.wait_run("the tally to disappear", "return !document.querySelector('.problems').textContent.includes('2 of 2')")

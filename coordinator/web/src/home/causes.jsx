@@ -101,11 +101,14 @@ function cellsOf(cause, monitors, objectives) {
     name = cause.type === 'monitor' ? (monitors.find((p) => p.id === cause.name) ?? first).monitor?.name : cause.name;
   const reasons = cause.type === 'probes' ? [] : distinctReasons(urgentFirst.map((p) => p.cells().reason)),
     hidden = reasons.length - REASONS_MAX;
+  // The tally names regions, so it must be true of each member whose votes are known.
+  const isSameTally = monitors.map((p) => p.cells()).every((c) => !c.votes || c.tally === own.tally);
   return {
     ...own,
     reason: reasons[0] ?? own.reason,
     otherReasons: [...reasons.slice(1, REASONS_MAX), ...(hidden > 0 ? [t('attention_more_reasons', { n: hidden })] : [])],
-    votes: reasons.length > 1 ? [] : own.votes,
+    votes: reasons.length > 1 || !isSameTally ? [] : own.votes,
+    tally: isSameTally ? own.tally : undefined,
     state: monitors[0].cells().state,
     label: monitors[0].cells().label,
     name: t(TITLES[cause.type], { n: number(monitors.length), name: name ?? '' }),
