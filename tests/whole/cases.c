@@ -68,6 +68,17 @@ void cases_act(struct judge *j, const struct action *a, const json_t *saw)
 
 /* ---- messages */
 
+/* The acknowledgement of an outage ends with its alert, and the next alert can open in the same second. */
+static void end_acknowledgement(struct judge *j, struct case_file *c)
+{
+	struct knowledge *k = &j->of[c->subject];
+
+	if (c->dismissed || c->taken != YES || k->down == YES)
+		return;
+	c->taken = MAYBE;
+	k->maybe_unhandled_s = j->now_s;
+}
+
 void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 {
 	bool closes = m->event >= EVENT_CLOSING;
@@ -76,6 +87,8 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 	c->closed = closes ? c->closed | BIT(m->to) : c->closed & ~BIT(m->to);
 	if (closes)
 		c->closed_s = j->now_s;
+	if (closes && m->to == TO_LOG && c->kind == KIND_DOWN)
+		end_acknowledgement(j, c);
 	/* A comment on a suspended alert shows its changes, but they wake only afterwards. */
 	if (m->event != EVENT_UPDATE || !m->informs || c->touched_s < j->now_s - SLACK_S)
 		c->read_s[m->to] = j->now_s;

@@ -158,8 +158,11 @@ static struct sight see_certificate(struct judge *j, int monitor, enum kind kind
 		c->reported_s[c->least] = j->now_s;
 	k->certificate_confirmed = witnesses >= QUORUM;
 	s.ceiling = count_served(j, monitor) == PROBES ? s.possible : LEVEL_CRITICAL;
-	/* If only that one has ever expired, it was never seen steadily, and its absence proves nothing. */
-	k->only_partly = grade == GRADE_PARTLY && !may_be_missed &&
+	/*
+	 * If only that one has ever expired, it was never seen steadily, and its absence proves nothing.
+	 * The checks that confirm a recovery, however, can all get it.
+	 */
+	k->only_partly = grade == GRADE_PARTLY && !may_be_missed && k->down == NO &&
 			 (k->only_partly || c->most_s[LEVEL_WARNING] == NEVER);
 	s.fine = s.kept == LEVEL_NONE && !(k->only_partly);
 	/* It closes at once only if all seats have seen it, and its renewal. */

@@ -16,7 +16,7 @@ void knowledge_init(struct judge *j)
 			k->voted_s[p][false] = k->voted_s[p][true] = NEVER;
 		k->disputed_s = k->limited_s = k->troubled_s = k->maybe_down_s = NEVER;
 		k->maybe_handled_s = k->renamed_s = k->edited_s = k->content_s = NEVER;
-		k->late_failure_s = k->retimed_s = NEVER;
+		k->late_failure_s = k->revised_s = NEVER;
 		duty_init(&j->duty[k - j->of], 0);
 	}
 }
@@ -65,8 +65,9 @@ void knowledge_act(struct judge *j, const struct action *a, const json_t *saw)
 		j->of[a->object].renamed_s = j->now_s;
 	if (a->verb == DO_EDIT)
 		j->of[a->object].edited_s = j->now_s;
-	if (a->verb == DO_RETIME)
-		j->of[a->object].retimed_s = j->now_s;
+	for (int m = 0; m < MONITORS; m++)
+		if (a->verb == DO_SET || (a->verb == DO_RETIME && a->object == m))
+			j->of[m].revised_s = j->now_s;
 	if (a->verb == DO_RESTORE)
 		forget(j);
 	/* After a start, an outage that has no alert is confirmed anew. */
@@ -187,7 +188,7 @@ static void note_checks(struct judge *j, int monitor)
 		w->limited[monitor] || k->blind_s == j->now_s)
 		flags |= INTERRUPTED;
 	/* An outage without an alert is decided anew after any edit. */
-	if (k->retimed_s >= j->now_s - DELIVERY_S && !k->alerted)
+	if (k->revised_s >= j->now_s - DELIVERY_S && !k->alerted)
 		flags |= INTERRUPTED;
 	k->checks[j->now_s] = (unsigned char)flags;
 }

@@ -127,7 +127,7 @@ struct knowledge {
 	char taken_case[CASE_SIZE];
 	bool flapping_taken; /* the same for a flapping alert, since the last down alert */
 	int maybe_unhandled_s, maybe_handled_s, unsilenced_s;
-	int renamed_s, edited_s, retimed_s;
+	int renamed_s, edited_s, revised_s;
 	bool proven;       /* all seats have reached the present host */
 	int unsuspended_s; /* neither silenced, nor below a parent whose outage is handled */
 	int content_s;     /* the content has changed */

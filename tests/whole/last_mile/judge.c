@@ -61,7 +61,7 @@ static void take_stop(struct court *c)
 {
 	for (struct line *line = c->line; line < c->line + WAYS; line++) {
 		line->calling = false;
-		line->repeats |= c->now_s <= line->accepted_s + 1;
+		line->repeats |= c->now_s <= line->accepted_s + 1 || c->now_s <= line->failed_s + 1;
 	}
 }
 

@@ -63,8 +63,9 @@ int needs_step(const struct court *c, int monitor, enum way way, bool surely)
 	if (!t->open || !has_begun(c, t, way, surely ? 0 : SLACK_S))
 		return 0;
 	/* A covered alert informs nobody who comes on duty after its opening. */
+	bool has_new_shift = person != -1 && t->worse_s < HANDOVER_S && c->now_s >= HANDOVER_S;
 	if (surely && t->covered && !needs_wakes(way) &&
-		t->tie[way].needing_s < c->now_s - t->worse_s)
+		(t->tie[way].needing_s < c->now_s - t->worse_s || (t->resumes && has_new_shift)))
 		return 0;
 	if (way == WAY_CLINIC)
 		return last_mile_is_customers(&c->world, monitor);

@@ -69,6 +69,7 @@ struct debt {
 	int waited_s, bound_s;
 	int seen_s;   /* for how long the checks have shown the outage, in total */
 	int steady_s; /* and without a break */
+	bool has_paused; /* checks have seen a recovery since then */
 };
 
 /* What the person behind a receiver knows of one problem of one monitor. */

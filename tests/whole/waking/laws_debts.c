@@ -82,9 +82,13 @@ static void demand_page(struct bench *b, const struct concern *c, struct debt *d
 			      ? d->steady_s + 1
 			      : 0;
 	/* A second of recovery postpones the page by three: by itself, and by two that it takes back. */
-	if (law == LAW_MAJORITY && d->seen_s && !seen)
+	bool pauses = law == LAW_MAJORITY && d->seen_s && !seen;
+	d->has_paused |= pauses;
+	/* A sample does not replace a vote from the recovery. */
+	bool awaits_vote = d->has_paused && !is_outage(w, b->target[c->monitor].voted, law);
+	if (pauses)
 		d->waited_s -= 2;
-	else if (bench_is_watching(b) && b->now_s >= b->refused_until_s[c->receiver])
+	else if (!awaits_vote && bench_is_watching(b) && b->now_s >= b->refused_until_s[c->receiver])
 		d->waited_s++;
 	if (d->steady_s > CHECKS_S && can_wake(b, c))
 		bench_require(b, c, law_of_debt(b, c, law), d->waited_s <= d->bound_s,

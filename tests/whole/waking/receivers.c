@@ -135,13 +135,13 @@ static void take_failed_request(struct bench *b, json_t *event)
 /* ---- ntfy: a loud message wakes */
 
 /* A digest is loud for any of its items, so the one with the best claim is judged. */
-static int claim_of(const struct bench *b, const struct concern *c)
+static int claim_of(const struct bench *b, const struct concern *c, bool is_reminder)
 {
 	const struct target *t = &b->target[c->monitor];
 	int lasted_s = c->problem == PROBLEM_OUTAGE ? t->unmuted.until_s - t->unmuted.from_s
 						    : t->may_crawl_s;
 
-	return (lasted_s >= bench_wait_s(b)) + (!c->is_woken || c->is_vague) + !c->was_left_out +
+	return (lasted_s >= bench_wait_s(b)) + (!c->is_woken || c->is_vague || is_reminder) + !c->was_left_out +
 	       !t->is_covered + !bench_is_muted(b, c->monitor);
 }
 
@@ -154,7 +154,7 @@ static void take_loud_items(struct bench *b, struct concern **items, int n, bool
 		is_mixed |= items[i]->problem != best->problem ||
 			    world_server(&b->world, items[i]->monitor) !=
 				    world_server(&b->world, best->monitor);
-		if (claim_of(b, items[i]) > claim_of(b, best))
+		if (claim_of(b, items[i], is_reminder) > claim_of(b, best, is_reminder))
 			best = items[i];
 	}
 	pages_judge(b, best, is_reminder);

@@ -82,8 +82,11 @@ static void follow_certainties(
 		t->working_s, can_recover(b, t, found) && found.failing + real.failing == 0);
 	t->crawling_s = counted(t->crawling_s,
 		knows && has_quorum && found.crawling + real.crawling == 2 * real.running);
+	/* Split votes lose the quorum too, and damping then discards the improvement. */
+	bool is_damped_anew = t->falls >= 3 && MAX(found.slow, found.running - found.slow) <
+						       world_seats(&b->world, EXTENT_MOST);
 	t->below_critical_s = counted(t->below_critical_s,
-		has_quorum && t->working_s > 0 && found.crawling + real.crawling == 0);
+		has_quorum && !is_damped_anew && t->working_s > 0 && found.crawling + real.crawling == 0);
 	if (t->failing_s == CONFIRM_S)
 		t->is_unsteady = t->worked_at_s > t->failed_at_s &&
 				 b->now_s - t->failed_at_s < bench_wait_s(b);
