@@ -118,7 +118,7 @@ static char *lookahead(const json_t *condition, bool is_name)
 	const char *value = value_text(condition, "value", "");
 	char *quoted = import_regex_quote(value, strlen(value)), *out = NULL;
 
-	for (size_t i = 0; i < ARRAY_LEN(known); i++)
+	for (size_t i = 0; i < ARRAY_LEN(known) && !out; i++)
 		if (strcmp(value_text(condition, "operator", ""), known[i].operator) == 0)
 			out = mem_printf("(?%s%s%s%s)", known[i].before, quoted,
 				is_name && *known[i].after ? "\\.?" : "", known[i].after);
