@@ -38,13 +38,13 @@ def test_ansible_change_warnings(lab: Lab) -> None:
     """monitor, apply and secret warn of their change, also in check mode. A second run is silent, and so are the dry runs that plan a run."""
     c, socket, _, _ = coordinator_and_ways(lab)
     database = (MONITOR, {"name": "db", "type": "tls", "target": "127.0.0.1:3306", "service": "db", **socket})
-    warns(run(lab, [database], "--check")[0], "max_connect_errors", "not yet checked", "notify nobody")
+    warns(run(lab, [database], "--check")[0], "max_connect_errors", "not yet checked", "no channel would be notified")
     objects = {"monitors": [{"name": "other db", "tls": "127.0.0.1:3306"}], "channels": [{"name": "hook", "webhook": {"secret": "url"}}],
                "routes": [{"name": "db", "services": ["db"], "to": ["hook"]}]}
     tasks = [database, (SECRET, {"name": "url", "value": "http://127.0.0.1:9/first", **socket}), (APPLY, {"objects": objects, **socket})]
     first = run(lab, tasks)
     equal(outcome(first), ["changed"] * 3, "the first run")
-    warns(first[0], "monitor 'db': target: ", "not yet checked", "notify nobody")
+    warns(first[0], "monitor 'db': target: ", "not yet checked", "no channel would be notified")
     warns(first[1])
     warns(first[2], "max_connect_errors", "not yet checked", "no route matches", "cannot deliver")
     second = run(lab, tasks)

@@ -145,7 +145,7 @@ def test_dashboard_everyday_pager(lab: Lab) -> None:
 @needs("browser", "slow", seconds=25)
 def test_dashboard_notified(lab: Lab) -> None:
     """A monitor's form shows its recipients and its silence as they are, and what an edit leaves empty. The overview marks a silent outage."""
-    c = start_with_channels(lab)
+    c = start_with_channels(lab, for_browser=True)
     must = c.api.must
     must("POST", f"{V1}/apply", {"monitors": [{"name": "shop", "heartbeat": "1d", "service": "store"}, {"name": "lab", "heartbeat": "1d", "labels": {"notify": "nobody"}}],
                                  "routes": [{"name": "wakeup", "services": ["store"], "to": ["phone"]}, {"name": "rest", "default": True, "to": ["chat"]}]})

@@ -54,8 +54,8 @@ FILES = {  # the outcome of each of FAULTS
 DISPOSABLE = {"lock", "reserve", "state.db-wal", "state.db-shm", "results.db-wal", "results.db-shm"}
 SOCKETS = {"api.sock", "report.sock", "orders.sock"}
 # Only a feature or an event creates these, and this table does not try them.
-ELSEWHERE = {"acme.json", "door.public", "from-memory", "results.damaged", "results.damaged-log", "results.db-log", "results.db-log.old", "results.db-recent",
-             "state.db.schema-N"}
+ELSEWHERE = {"acme.json", "database-page.json", "door.public", "from-memory", "results.damaged", "results.damaged-log", "results.db-log",
+             "results.db-log.old", "results.db-recent", "state.db.schema-N"}
 
 
 def in_use(lab: Lab, name: str = "coordinator", **options: object) -> Coordinator:

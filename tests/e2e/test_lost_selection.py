@@ -17,10 +17,11 @@ OF_SERVICE, OF_LABEL = ["objective 'slo'", "route 'by-service'"], ["component 'T
 ALL = [*OF_SERVICE, *OF_LABEL, "component 'Named' of status page 'page'"]
 
 
-def start(lab: Lab) -> Coordinator:
-    """With the channels `chat` and `phone`, and no route."""
+def start(lab: Lab, for_browser: bool = False) -> Coordinator:
+    """With the channels `chat` and `phone`, and no route. A public `url` spares the warning about heartbeats, but a browser cannot log in with it."""
     receiver = Receiver(lab)
-    c: Coordinator = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [receiver.port]}, url="https://monitor.example.net").start()
+    public = {} if for_browser else {"url": "https://monitor.example.net"}
+    c: Coordinator = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [receiver.port]}, **public).start()
     equal(lab.cli(c, "secret", "set", "hook", input=receiver.url).returncode, 0, "setting the secret")
     c.api.must("POST", f"{V1}/apply", {"channels": [{"name": name, "webhook": {"secret": "hook"}} for name in ("chat", "phone")]})
     return c

@@ -76,7 +76,8 @@ def test_selectors(lab):
 
     plan = site.c.api.must("POST", f"{V1}/apply", {"dry_run": True, "monitors": many, "maintenances": [{"services": ["many"], **DAILY}]})
     diff = runpy.run_path(os.path.join(ROOT, "ansible/plugins/module_utils/plan.py"))["diff_of"](plan["objects"])["prepared"]
-    equal(diff.splitlines()[1:], said.splitlines()[-3:-1], "Ansible's diff says the same")
+    changes = [line for line in said.splitlines() if not line.startswith("quorate: warning: ")]
+    equal(diff.splitlines()[1:], changes[-3:-1], "Ansible's diff says the same")
 
 
 @needs()
