@@ -13,6 +13,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define PREFIX_MAX_BYTES 12
@@ -106,10 +107,62 @@ static int write_secrets(struct cli *cli, const struct import *im, const char *p
 	return close_file(cli, out, path);
 }
 
+/* A device such as /dev/null can take several outputs. */
+static bool is_same_file(const char *a, const char *b)
+{
+	struct stat one, other;
+
+	if (!a || !b)
+		return false;
+	if (stat(a, &one) == -1 || stat(b, &other) == -1)
+		return strcmp(a, b) == 0;
+	return S_ISREG(one.st_mode) && one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+}
+
+/* PATH and OTHER are two outputs. Both may be NULL. */
+static int check_output(
+	struct cli *cli, const struct args *args, const char *path, const char *other)
+{
+	bool is_taken = is_same_file(path, other) ||
+			is_same_file(path, args_value(args, "secrets")) ||
+			is_same_file(path, args_value(args, "token-file"));
+
+	for (int i = 1; i < args->n_operands; i++)
+		if (strcmp(args->operand[i], "-") != 0)
+			is_taken |= is_same_file(path, args->operand[i]);
+	if (is_taken)
+		return cli_usage(cli,
+			"import: %s is named twice, and would be overwritten; accepted: a separate file for each output",
+			path);
+	return CLI_OK;
+}
+
+/* PATHS has one name for each part; NULL: standard output. */
+static int write_files(
+	struct cli *cli, const struct import *im, const struct args *args, char *const *paths)
+{
+	const char *report = args_value(args, "report"), *secrets = args_value(args, "secrets");
+	int status = check_output(cli, args, report, NULL);
+
+	for (size_t i = 0; paths && i < import_parts(im) && status == CLI_OK; i++)
+		status = check_output(cli, args, paths[i], report);
+	if (status == CLI_OK && secrets)
+		status = write_secrets(cli, im, secrets);
+	if (status != CLI_OK)
+		return status;
+	status = write_monitors(cli, im, paths);
+	if (status == CLI_OK)
+		status = write_report(cli, im, report,
+			&(struct import_files){.monitors = paths, .secrets = secrets});
+	/* The file of secrets must be new, so it would block the corrected command. */
+	if (status != CLI_OK && secrets)
+		unlink(secrets);
+	return status;
+}
+
 static int write_all(struct cli *cli, const struct import *im, const struct args *args)
 {
-	const char *monitors = args_value(args, "save"), *secrets = args_value(args, "secrets");
-	int status = CLI_OK;
+	const char *monitors = args_value(args, "save");
 
 	/* For all other commands -o is the form of the output. */
 	if (monitors && strcmp(monitors, "table") != 0 && cli_set_format(cli, monitors))
@@ -118,13 +171,8 @@ static int write_all(struct cli *cli, const struct import *im, const struct args
 
 	for (size_t i = 0; paths && i < import_parts(im); i++)
 		paths[i] = part_path(monitors, i);
-	if (secrets)
-		status = write_secrets(cli, im, secrets);
-	if (status == CLI_OK)
-		status = write_monitors(cli, im, paths);
-	if (status == CLI_OK)
-		status = write_report(cli, im, args_value(args, "report"),
-			&(struct import_files){.monitors = paths, .secrets = secrets});
+	int status = write_files(cli, im, args, paths);
+
 	for (size_t i = 0; paths && i < import_parts(im); i++)
 		free(paths[i]);
 	free(paths);

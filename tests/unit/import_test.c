@@ -281,6 +281,43 @@ static void results_go_to_files(void **state UNUSED)
 	file_remove(input);
 }
 
+static void no_output_replaces_an_input_or_another_output(void **state UNUSED)
+{
+	char *input = file_with(MONITOR("")), *link = mem_printf("%s.link", input);
+	char *other = mem_printf("%s.other", input), *before = read_page(input);
+	const char *rows[][4] = {{"-o", input, "--report", other}, {"-o", link, "--report", other},
+		{"--report", input, "-o", other}, {"-o", other, "--report", other},
+		{"--secrets", other, "-o", other}, {"--secrets", other, "--report", other}};
+
+	assert_int_equal(symlink(input, link), 0);
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct ran r = run("import", "mackerel", input, rows[i][0], rows[i][1], rows[i][2],
+			rows[i][3]);
+		char *after = read_page(input);
+
+		assert_string_equal(after, before);
+		assert_int_equal(r.status, CLI_USAGE);
+		assert_contains(r.err, "would be overwritten");
+		assert_int_equal(access(other, F_OK), -1);
+		free(after);
+		ran_free(&r);
+	}
+	struct ran r = run("import", "mackerel", input, "-o", "/dev/null", "--report", "/dev/null");
+
+	assert_int_equal(r.status, CLI_OK);
+	ran_free(&r);
+	/* A remaining file of secrets would block the corrected command. */
+	r = run("import", "mackerel", input, "-o", "/nonexistent/monitors.yml", "--secrets", other);
+	assert_int_equal(r.status, CLI_FAILED);
+	assert_int_equal(access(other, F_OK), -1);
+	ran_free(&r);
+	unlink(link);
+	free(link);
+	free(other);
+	free(before);
+	file_remove(input);
+}
+
 static void json_is_a_form_too(void **state UNUSED)
 {
 	char *input = file_with(MONITOR(""));
@@ -348,6 +385,7 @@ int main(void)
 		cmocka_unit_test(credentials_become_secrets),
 		cmocka_unit_test(other_values_stay_where_they_are),
 		cmocka_unit_test(results_go_to_files),
+		cmocka_unit_test(no_output_replaces_an_input_or_another_output),
 		cmocka_unit_test(json_is_a_form_too),
 		cmocka_unit_test(what_apply_would_not_take_is_divided),
 	};
