@@ -151,10 +151,10 @@ static void report_recipients(struct import *im, size_t wanted, size_t routed, b
 			"some of its notifications are not imported");
 	else
 		import_report_field(im, IMPORT_IMPOSSIBLE, "notificationIDList", NULL,
-			"none of its notifications is imported; it takes the default route, if there is one");
+			"none of its notifications is imported; it gets the default recipients, if there are any");
 	if (wanted > 0 && routed == 0)
 		import_remark(im,
-			"Monitors whose notifications are all lost take the default route, if there is one.");
+			"Monitors whose notifications are all lost get the default recipients, if there are any.");
 }
 
 /* Where no monitor notifies, the user has only watched the dashboard, and has chosen no silence. */
@@ -169,9 +169,10 @@ static bool any_monitor_notifies(const struct import *im)
 	return false;
 }
 
-/* Returns whether the monitor of USE is silent. */
-static bool label_monitor(
-	struct import *im, const json_t *use, const json_t *channels, bool may_be_silent)
+/* Returns whether the monitor of USE is silent. If it selects no channel, it gets those in
+ * FALLBACK, which may be NULL. */
+static bool label_monitor(struct import *im, const json_t *use, const json_t *channels,
+	const json_t *fallback, bool may_be_silent)
 {
 	json_t *monitor = json_object_get(use, "monitor"), *ids = json_object_get(use, "ids");
 	json_t *labels = json_object(), *used;
@@ -186,6 +187,10 @@ static bool label_monitor(
 	report_recipients(im, json_object_size(ids), json_object_size(labels), is_silent);
 	if (is_silent)
 		json_object_set_new(labels, "notify", json_string("nobody"));
+	if (json_object_size(labels) == 0)
+		for (size_t i = 0; i < json_array_size(fallback) && i < LABELS_MAX; i++)
+			json_object_set_new(labels, json_string_value(json_array_get(fallback, i)),
+				json_string(LABEL_VALUE));
 	rename_tags(im, labels, json_object_get(monitor, "labels"));
 	if (json_object_size(labels) > 0)
 		json_object_set(monitor, "labels", labels);
@@ -213,7 +218,8 @@ static json_t *shared_route(struct import *im, const char *name, json_t *keys)
 static const char advice[] =
 	"Each imported channel has a route, which selects the monitors that have the label "
 	"'CHANNEL: " LABEL_VALUE "'. Uptime Kuma's default notifications become a default route, "
-	"which gets the alerts that match no other route.\n"
+	"which gets the alerts that match no other route. With --prefix, the monitors that need them get "
+	"their labels instead.\n"
 	"An organization without routes sends all alerts to all of its channels. Its first route ends "
 	"that, so the channels that you already have need a route too. 'quorate apply --dry-run' warns "
 	"of the monitors that would lose recipients. The channels of coordinator.yml still get all alerts.\n"
@@ -225,18 +231,20 @@ void kuma_convert_notifications(struct import *im)
 	json_t *defaults = json_array(), *use;
 	json_t *taken = member_or_add(im->object_names, "channels", json_object);
 	bool may_be_silent = any_monitor_notifies(im), has_silent = false;
-	char *default_route = import_prefixed(im, DEFAULT_ROUTE);
 	const char *name;
 
 	/* Routes have the names of their channels. */
 	json_object_update_missing_new(
-		taken, json_pack("{s:i, s:i}", default_route, 1, SILENT_ROUTE, 1));
+		taken, json_pack("{s:i, s:i}", DEFAULT_ROUTE, 1, SILENT_ROUTE, 1));
 	json_t *channels = add_channels(im, defaults);
+	/* An organization has one default route, which the first Uptime Kuma may have taken. */
+	const json_t *fallback = im->options.prefix ? defaults : NULL;
+
 	json_object_foreach (json_object_get(im->notes, "uses"), name, use)
-		has_silent |= label_monitor(im, use, channels, may_be_silent);
-	if (json_array_size(defaults) > 0) {
+		has_silent |= label_monitor(im, use, channels, fallback, may_be_silent);
+	if (!fallback && json_array_size(defaults) > 0) {
 		json_t *route = shared_route(
-			im, default_route, json_pack("{s:b, s:[]}", "default", true, "to"));
+			im, DEFAULT_ROUTE, json_pack("{s:b, s:[]}", "default", true, "to"));
 		json_array_extend(json_object_get(route, "to"), defaults);
 	}
 	if (has_silent)
@@ -247,7 +255,6 @@ void kuma_convert_notifications(struct import *im)
 		import_remark(im,
 			"Channels that you already have get no alerts until a route names them.");
 	}
-	free(default_route);
 	json_decref(defaults);
 	json_decref(channels);
 }

@@ -926,8 +926,8 @@ const struct translation catalog_ja[] = {
 	{"accepted only for a route that selects organizations", "組織を選択するルートでのみ指定できます"},
 	{"the route has conditions; the default route has none, and receives what no other route matches",
 		"条件のあるルートは、ほかに該当しないアラートの送信先にはできません"},
-	{"route '%s' is the default already; accepted: one",
-		"ほかに該当しないアラートは、すでにルート '%s' が受け持っています"},
+	{"route '%s' is a default route too; accepted: one, so remove either of them",
+		"ほかに該当しないアラートは、ルート '%s' も受け持っています。どちらかを削除してください"},
 	{"the receivers have changed since revision %lld was read, and the current one is %lld; read them again",
 		"編集中に、ほかの人が通知先を変更しました。ページを再読み込みしてください"},
 

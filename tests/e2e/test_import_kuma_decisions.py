@@ -27,7 +27,8 @@ def convert(lab: Lab, c: Coordinator, monitors: list[Row], notifications: list[R
             os.remove(lab.file(name))
     tables = {
         "monitor": [{key: m.get(key, value) for key, value in MONITOR.items()} for m in monitors],
-        "notification": [{"name": f"n{i}", "config": json.dumps(config)} for i, config in enumerate(notifications, 1)],
+        "notification": [{"name": f"n{i}", "config": json.dumps(config), "is_default": config.get("isDefault", False)}
+                         for i, config in enumerate(notifications, 1)],
         "monitor_notification": [{"monitor_id": i, "notification_id": n} for i, m in enumerate(monitors, 1) for n in m.get("to", ())],
         "maintenance": [{key: w.get(key, value) for key, value in WINDOW.items()} for w in windows],
         "monitor_maintenance": [{"maintenance_id": i, "monitor_id": m} for i, w in enumerate(windows, 1) for m in w.get("of", [1])],
@@ -124,16 +125,20 @@ def test_import_kuma_settings(lab: Lab) -> None:
 def test_import_second_kuma(lab: Lab) -> None:
     """A second Uptime Kuma gets a warning. With a prefix, it changes nothing of the first."""
     c = lab.coordinator().start()
-    convert(lab, c, [{"name": "photos", "to": [1], "domain_expiry_notification": 1}], [CHAT])
+    chat = {**CHAT, "isDefault": True}
+    convert(lab, c, [{"name": "photos", "to": [1], "domain_expiry_notification": 1}], [chat])
     run(lab, c, "sh secrets.sh && quorate apply -f kuma.json")
     for name, url, warns in (("shop", "https://shop.example.com/", True), ("renamed", MONITOR["url"], False)):
         file, _ = convert(lab, c, [{"name": name, "url": url}], [])
         equal("--prefix" in lab.cli(c, "apply", "--dry-run", "-f", "-", input=json.dumps(file)).stderr, warns, f"the warning for {name}")
-    file, _ = convert(lab, c, [{"name": "photos", "to": [1], "domain_expiry_notification": 1}], [CHAT], options="--prefix office")
+    file, _ = convert(lab, c, [{"name": "photos", "to": [1], "domain_expiry_notification": 1}, {"name": "printer", "to": [2]}], [chat, {"type": "signal"}],
+                      options="--prefix office")
     run(lab, c, "sh secrets.sh")
     applied = c.api.must("POST", "/api/v1/apply", file)
     equal({one["kind"] for one in applied["items"] + applied["objects"]}, {"create"}, f"the changes of {file}")
     equal(len(c.api.items("/api/v1/secrets")), 2, "the number of secrets")
+    routed = lab.cli(c, "route", "explain", "office-printer").stdout
+    equal(set(re.findall(r"[\w-]*kuma-n1", routed)), {"office-kuma-n1"}, f"the default recipients of a monitor whose notification is lost: {routed}")
 
 
 @needs(seconds=3)

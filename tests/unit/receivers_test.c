@@ -89,7 +89,7 @@ static const struct {
 		"routes[0].default", "has conditions"},
 	{"{" CHANNELS ", \"routes\": [{\"name\": \"a\", \"to\": \"chat\", \"default\": true}, "
 	 "{\"name\": \"b\", \"to\": \"chat\", \"default\": true}]}",
-		"routes[1].default", "route 'a' is the default already"},
+		"routes[1].default", "route 'a' is a default route too"},
 	{"{" CHANNELS ", \"routes\": [{\"name\": \"a\", \"to\": \"chat\"}, {\"name\": \"a\", "
 	 "\"to\": \"chat\"}]}",
 		"routes[1].name", "'a' is already in use"},

@@ -367,7 +367,7 @@ static void check_default(
 	for (size_t k = 0; k < i; k++)
 		if (route_at(rc, k)->fallback)
 			problems_add_at(p, path, "default",
-				"route '%s' is the default already; accepted: one",
+				"route '%s' is a default route too; accepted: one, so remove either of them",
 				route_at(rc, k)->name);
 }
 
