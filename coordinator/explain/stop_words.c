@@ -136,7 +136,8 @@ static void add_silence(char **words, const struct sighting *s, bool ja)
 			   : "the place is unknown, because the trace sees nothing beyond the "
 			     "probe's own network");
 	} else if (!s->last) {
-		mem_append(words, ja ? "応答するルーターがありません" : "no router responds");
+		mem_append(words, ja ? "応答するルーターがないため、場所は不明です"
+				     : "the place is unknown, because no router responds");
 	} else if (s->is_endless) {
 		mem_append(words,
 			ja ? "%d ホップ先でもルーター（%s）が応答します"
