@@ -2,7 +2,6 @@
 """Zabbix for a test: Debian's frontend, which has the API, and its server, on a PostgreSQL of their own."""
 from __future__ import annotations
 
-import glob
 import gzip
 import json
 import os
@@ -54,9 +53,9 @@ class Zabbix:
         write(self.lab.file("etc", "zabbix", "zabbix.conf.php"), (
             f"<?php\n$DB = ['TYPE' => 'POSTGRESQL', 'SERVER' => '{self.database.folder}', 'PORT' => '0', 'DATABASE' => 'postgres', 'USER' => 'quorate',"
             f" 'PASSWORD' => '{self.database.password}', 'SCHEMA' => '', 'DOUBLE_IEEE754' => true];\n"))
-        php = os.path.basename(glob.glob(FILES + "/usr/bin/php[0-9]*")[0])
+        php = "/usr/bin/php.default"  # links to the version, which is not among the unpacked files if this machine has it already
         settings = [f"-dextension={name}" for name in EXTENSIONS] + ["-dmemory_limit=128M", "-dzend_extension=opcache", "-ddisplay_errors=0"]
-        Part(self.lab, "zabbix-frontend", ["unshare", "-m", "sh", self.servers.inside, *NOBODY, "/usr/bin/" + php, "-n", *settings,
+        Part(self.lab, "zabbix-frontend", ["unshare", "-m", "sh", self.servers.inside, *NOBODY, php, "-n", *settings,
                                            "-S", f"127.0.0.1:{self.port}", "-t", "/usr/share/zabbix"]).start()
         wait_for(lambda: port_open("127.0.0.1", self.port), "Zabbix's frontend", 30, asserts=False)
 
