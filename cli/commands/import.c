@@ -107,6 +107,19 @@ static int write_secrets(struct cli *cli, const struct import *im, const char *p
 	return close_file(cli, out, path);
 }
 
+/* PATH with the real name of its directory, if that exists. The file need not exist. */
+static char *resolve_directory(const char *path)
+{
+	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+	char *directory = mem_printf("%.*s.", (int)(name - path), path);
+	char *real = realpath(directory, NULL);
+	char *resolved = mem_printf("%s/%s", real ? real : directory, name);
+
+	free(real);
+	free(directory);
+	return resolved;
+}
+
 /* A device such as /dev/null can take several outputs. */
 static bool is_same_file(const char *a, const char *b)
 {
@@ -114,9 +127,15 @@ static bool is_same_file(const char *a, const char *b)
 
 	if (!a || !b)
 		return false;
-	if (stat(a, &one) == -1 || stat(b, &other) == -1)
-		return strcmp(a, b) == 0;
-	return S_ISREG(one.st_mode) && one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+	if (stat(a, &one) == 0 && stat(b, &other) == 0)
+		return S_ISREG(one.st_mode) && one.st_dev == other.st_dev &&
+		       one.st_ino == other.st_ino;
+	char *first = resolve_directory(a), *second = resolve_directory(b);
+	bool is_same = strcmp(first, second) == 0;
+
+	free(first);
+	free(second);
+	return is_same;
 }
 
 /* PATH and OTHER are two outputs. Both may be NULL. */

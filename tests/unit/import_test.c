@@ -285,9 +285,11 @@ static void no_output_replaces_an_input_or_another_output(void **state UNUSED)
 {
 	char *input = file_with(MONITOR("")), *link = mem_printf("%s.link", input);
 	char *other = mem_printf("%s.other", input), *before = read_page(input);
+	char *respelled = mem_printf("/.%s", other);
 	const char *rows[][4] = {{"-o", input, "--report", other}, {"-o", link, "--report", other},
 		{"--report", input, "-o", other}, {"-o", other, "--report", other},
-		{"--secrets", other, "-o", other}, {"--secrets", other, "--report", other}};
+		{"--secrets", other, "-o", other}, {"--secrets", other, "--report", other},
+		{"-o", other, "--report", respelled}};
 
 	assert_int_equal(symlink(input, link), 0);
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
@@ -313,6 +315,7 @@ static void no_output_replaces_an_input_or_another_output(void **state UNUSED)
 	ran_free(&r);
 	unlink(link);
 	free(link);
+	free(respelled);
 	free(other);
 	free(before);
 	file_remove(input);
