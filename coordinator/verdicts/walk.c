@@ -12,8 +12,11 @@
 
 static void prefetch(const void *memory, size_t size_bytes)
 {
-	for (size_t at = 0; memory && at < size_bytes; at += CACHE_LINE_BYTES)
+	for (size_t at = 0; memory && at < size_bytes; at += CACHE_LINE_BYTES) {
 		__builtin_prefetch((const char *)memory + at);
+		/* Without a side effect, GCC removes the calls of this function. */
+		__asm__ volatile("");
+	}
 }
 
 void walk_prefetch(const struct watched_monitor *wd)
