@@ -87,7 +87,7 @@ def tcp(g):
         "check_tcp": seldom(lambda: plugin("check_tcp", "-H", "127.0.0.1", "-p", str(g.http))),
     })
     table("TCP connect", found)
-    cost_beside_others(found, "TCP", "bare connect + close")
+    cost_beside_others(found, "TCP", "… 20 at a time")
     goal("TCP, 20 at a time ÷ bare connect + close, one by one", ratio(found, "quorate", "bare connect + close"), 1.3)
     goal("TCP ÷ bare connect + close, both 20 at a time", ratio(found, "quorate", "… 20 at a time"), 1.3)
 
