@@ -20,6 +20,7 @@ enum min_version {
 	SINCE_0_8_0 = 18,
 	SINCE_0_9_0 = 19,
 	SINCE_0_10_0 = 20,
+	SINCE_0_11_0 = 21,
 };
 
 /* The highest version that this program accepts, in any database: that of its newest field, or of

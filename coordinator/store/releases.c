@@ -20,6 +20,7 @@ const struct release releases[] = {
 	{"0.7.0", {SINCE_0_6_0, 8}},
 	{"0.8.0", {SINCE_0_8_0, 8}},
 	{"0.9.0", {SINCE_0_9_0, 8}},
+	{"0.10.0", {SINCE_0_10_0, 8}},
 };
 const size_t releases_n = ARRAY_LEN(releases);
 

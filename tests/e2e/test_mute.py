@@ -176,7 +176,7 @@ def test_apply_mutes_many(lab: Lab) -> None:
     check(both.splitlines()[-1].startswith("  quorate mute remove "), f"the command comes last in a pipe: {both}")
 
 
-@needs("released", seconds=3)
+@needs("older", seconds=3)
 def test_apply_mutes_released(lab: Lab) -> None:
     """A coordinator that cannot mute new monitors creates none."""
     c = lab.coordinator()

@@ -50,6 +50,7 @@ channels:
   - {name: tablet, gotify: {secret: acme/pager}, server_url: "https://gotify.example.net"}
   - {name: room, matrix: {secret: acme/pager}, server_url: "https://matrix.example.net", room_id: "!invented:example.net"}
   - {name: details, email: {secret: acme/address}, text: "{{headline}} {{response_headers}} {{response_body}}"}
+  - {name: tool, webhook: {secret: acme/chat}, format: pager, incidents: per_cause, actions: {trigger: open, resolve: close}, page_title: false}
 senders:
   - {name: email, server: mail.example.com, from: quorate@example.com, from_name: ACME Monitoring, subscribers_a_day: 500, customer: true}
   - {name: twilio, account: AC""" + "0123456789abcdef" * 2 + """, token: {secret: acme/key}, from: "+815012345678", callback_url: "https://example.com"}
