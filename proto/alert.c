@@ -197,6 +197,7 @@ void alert_event_decode(const json_t *message, struct alert_event *out)
 		.incident = json_object_get(message, "incident"),
 		.lapsed = member_is_true(message, "acknowledgement_lapsed"),
 		.brief = member_is_true(message, "brief"),
+		.repeats_trigger = member_is_true(message, "repeats_trigger"),
 		.wakes = member_is_true(message, EVENT_WAKES_MEMBER),
 		.quiet = json_is_false(json_object_get(message, EVENT_WAKES_MEMBER))};
 	if (time_parse(member_text_or_empty(message, "timestamp"), &out->wall_ms) == -1)
@@ -223,6 +224,7 @@ char *alert_event_text(const struct alert_event *e, const char *data)
 		flip ? ",\"mass_flip\":" : "", flip ? flip : "", incident ? ",\"incident\":" : "",
 		incident ? incident : "", e->lapsed ? ",\"acknowledgement_lapsed\":true" : "",
 		e->brief ? ",\"brief\":true" : "",
+		e->repeats_trigger ? ",\"repeats_trigger\":true" : "",
 		e->wakes ? ",\"" EVENT_WAKES_MEMBER "\":true" : "",
 		e->quiet ? ",\"" EVENT_WAKES_MEMBER "\":false" : "", "}"};
 	size_t size_bytes = 1;

@@ -178,6 +178,8 @@ struct alert_event {
 	const json_t *incident;
 	bool lapsed; /* it ends an acknowledgement */
 	bool brief;  /* a closing whose recipient has not received the opening */
+	/* An opening for a pager that has the incident already, under another name or address. */
+	bool repeats_trigger;
 	/* It is marked as a message that wakes its recipient, or as one that does not, whatever its
 	 * type. */
 	bool wakes, quiet;

@@ -27,6 +27,8 @@
 #define CLOSED_OUT_OF_SERVICE          "a probe was taken out of service"
 #define CLOSED_BY_PROBE_ALERT          "an alert about the probe explains the failures"
 #define CLOSED_PER_MONITOR             "each monitor that cannot be judged gets its own alert"
+/* Only in the closing that a removed pager gets while the alert stays open. */
+#define CLOSED_CHANNEL_REMOVED "this channel was removed"
 /* An alert, such as `flapping`, has ended although its monitor is down. */
 #define CLOSED_WHILE_DOWN "the monitor is down"
 /* The same for `slow` and `loss`, which also end like this while the monitor flaps or is

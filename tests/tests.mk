@@ -122,7 +122,7 @@ suite = $(Q)bash tests/runner/summary.sh $@ $(MAKE) SANITIZE=address $(1)
 # use one processor start first, so that both are busy until the end.
 beside_e2e = $(Q)$(MAKE) e2e SET=$(1) & e2e=$$!; $(MAKE) --keep-going $(2); failed=$$?; wait $$e2e && exit $$failed
 check-parts: all | build/deps/check build/deps/peers-basic
-	+$(call beside_e2e,check,$(if $(SMALL),scenarios whole-waking unit-light,operations whole whole-last-mile whole-waking sim fuzz-replay unit))
+	+$(call beside_e2e,check,$(if $(SMALL),scenarios whole-waking unit-light,operations whole whole-last-mile whole-waking whole-incidents sim fuzz-replay unit))
 check-e2e:
 	+$(call suite,check-e2e-parts)
 check-e2e-parts:
@@ -130,7 +130,7 @@ check-e2e-parts:
 check-services:
 	+$(call suite,e2e SET=services)
 check-histories:
-	+$(Q)bash tests/runner/summary.sh $@ $(MAKE) --keep-going QUICK=1 whole-pairs whole-waking whole-mutants compare HISTORIES=100
+	+$(Q)bash tests/runner/summary.sh $@ $(MAKE) --keep-going QUICK=1 whole-pairs whole-waking whole-incidents whole-mutants compare HISTORIES=100
 check-slow:
 	+$(call suite,e2e SET=slow)
 check-released:
@@ -160,7 +160,7 @@ ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL="
 RELEASE_PARTS := $(addprefix release-,slow versions histories operations libraries hosts files load)
 ALL_release-slow       := "check-slow FULL= UBSAN="
 ALL_release-versions   := "check-released UBSAN="
-ALL_release-histories  := "--keep-going whole whole-last-mile whole-waking planner" "whole-pairs SANITIZE=address"
+ALL_release-histories  := "--keep-going whole whole-last-mile whole-waking whole-incidents planner" "whole-pairs SANITIZE=address"
 ALL_release-operations := "operations SANITIZE=address UBSAN= RUNS=200" "operations-real UBSAN= RUNS=2" operations-threads
 ALL_release-libraries  := check-libraries "e2e TEST=loading_static" "lint LINT_NODES=20000"
 ALL_release-hosts      := e2e-upgrade e2e-journey check-source-stage check-ubuntu-flags

@@ -236,6 +236,8 @@ struct id *alerts_all_open_ids(const struct alerts *a, size_t *n);
 json_t *alerts_open_cases(const struct alerts *a, const char *channel);
 /* Lets the outbox read the open alerts, which it repeats to receivers that forget them. */
 void alerts_register_with_outbox(struct alerts *a);
+/* The number of alerts that have an incident at the pager CHANNEL. This scans all alerts. */
+size_t alerts_count_incidents(const struct alerts *a, const char *channel);
 /* For notify_set_planner(). */
 struct notify_planner alerts_outbox_callbacks(struct alerts *a);
 /* An unhandled critical alert of which CHANNEL has got an opening, and that should wake somebody by now but does not;

@@ -449,6 +449,16 @@ void episodes_review(struct alerts *a, int64_t wall_ms)
 	former_alerts_prune(a);
 }
 
+size_t episodes_count_detached(const struct alerts *a, const char *channel)
+{
+	size_t n = 0;
+
+	for (const struct detached_episode *detached = a->detached_episodes; detached;
+		detached = detached->hh.next)
+		n += history_has_notified(detached->stub.history, channel);
+	return n;
+}
+
 void episodes_rename_person(struct alerts *a, const char *person, const char *somebody)
 {
 	for (struct detached_episode *detached = a->detached_episodes; detached;

@@ -59,6 +59,8 @@ struct open_alert *episodes_find_current_alert(const struct alerts *a, enum aler
  */
 void episodes_stub_document(
 	const struct alerts *a, const struct open_alert *stub, struct alert *out);
+/* The number of detached episodes that have paged CHANNEL. */
+size_t episodes_count_detached(const struct alerts *a, const char *channel);
 void episodes_rename_person(struct alerts *a, const char *person, const char *somebody);
 /* Ends the detached episodes that are over, and sends their deferred closings. */
 void episodes_review(struct alerts *a, int64_t wall_ms);

@@ -5,6 +5,7 @@
  */
 #include "coordinator/alerts/internal.h"
 
+#include "coordinator/alerts/pager_changes.h"
 #include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/notify/offline_message.h"
 #include "proto/base/clock.h"
@@ -152,6 +153,18 @@ static bool has_incident(void *a, int64_t key)
 	return shared_incidents_is_open(a, key);
 }
 
+static size_t count_incidents(void *a, const char *channel)
+{
+	return alerts_count_incidents(a, channel);
+}
+
+static bool is_key_held(void *a, const char *id)
+{
+	const struct open_alert *alert = alert_find_by_id_or_case(a, id);
+
+	return alert && pager_changes_is_key_held(a, alert);
+}
+
 struct notify_planner alerts_outbox_callbacks(struct alerts *a)
 {
 	return (struct notify_planner){.needs = may_still_page,
@@ -163,5 +176,7 @@ struct notify_planner alerts_outbox_callbacks(struct alerts *a)
 		.has_notified = has_notified,
 		.has_woken = has_woken,
 		.has_incident = has_incident,
+		.count_incidents = count_incidents,
+		.is_key_held = is_key_held,
 		.arg = a};
 }

@@ -11,6 +11,7 @@
 #include "coordinator/alerts/provider.h"
 #include "coordinator/alerts/shared_incidents.h"
 #include "coordinator/messages/effect.h"
+#include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
@@ -108,30 +109,46 @@ static void add_posting(struct publication *p, struct notify_posting *posting)
 }
 
 /*
- * A pager with a shared incident gets a separate message, so that no other channel sees that
- * incident.
+ * Queues a separate MESSAGE for CHANNEL, if that pager needs one, and returns whether it does.
+ * No other channel must see its incident.
  */
-static void queue_for_channels(struct publication *p, struct store_batch *b, const char *key,
-	struct alert_event *message, const char *data, const struct strings *channels)
+static bool queue_for_pager(struct publication *p, struct store_batch *b, const char *key,
+	struct alert_event message, const char *data, char **channel)
 {
-	const struct open_alert *alert =
-		alert_find_by_id_or_case(p->alerts, message->alert.case_id);
+	const struct open_alert *alert = alert_find_by_id_or_case(p->alerts, message.alert.case_id);
+	const struct planner_recipient *one = alert ? history_find(alert->history, *channel) : NULL;
+	const struct notify_choice pager = {.channels = {channel, 1}};
+
+	if (!one)
+		return false;
+	json_t *incident = shared_incidents_encode(p->alerts, alert, *channel);
+	char *own_data = NULL, removed[] = CLOSED_CHANNEL_REMOVED;
+
+	message.incident = incident;
+	message.repeats_trigger = message.type == EVENT_OPENED && one->repeats_opening;
+	/* Without a reason, the closing would report a recovery. */
+	if (message.type == EVENT_CLOSED && one->is_removed_pager &&
+		message.alert.state != ALERT_CLOSED) {
+		message.alert.closed_because = removed;
+		data = own_data = alert_text(&message.alert);
+	}
+	bool is_separate = incident || message.repeats_trigger || own_data;
+	if (is_separate)
+		add_posting(p, notify_add(p->alerts->notify, b, key, &message, data, &pager));
+	json_decref(incident);
+	free(own_data);
+	return is_separate;
+}
+
+static void queue_for_channels(struct publication *p, struct store_batch *b, const char *key,
+	const struct alert_event *message, const char *data, const struct strings *channels)
+{
 	struct notify_choice others = {0};
 
-	for (size_t i = 0; i < channels->n; i++) {
-		if (episodes_defer_closing(p->alerts, b, key, message, channels->item[i]))
-			continue;
-		const struct notify_choice pager = {.channels = {&channels->item[i], 1}};
-		json_t *incident = shared_incidents_encode(p->alerts, alert, channels->item[i]);
-		message->incident = incident;
-		if (incident)
-			add_posting(
-				p, notify_add(p->alerts->notify, b, key, message, data, &pager));
-		else
+	for (size_t i = 0; i < channels->n; i++)
+		if (!episodes_defer_closing(p->alerts, b, key, message, channels->item[i]) &&
+			!queue_for_pager(p, b, key, *message, data, &channels->item[i]))
 			strings_add(&others.channels, channels->item[i]);
-		json_decref(incident);
-	}
-	message->incident = NULL;
 	add_posting(p, notify_add(p->alerts->notify, b, key, message, data, &others));
 	free(others.channels.item);
 }

@@ -12,6 +12,7 @@
 #include "coordinator/registry/secrets/secret_fitting.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "proto/base/member.h"
 #include "proto/base/task.h"
 #include "quorate/limits.h"
 
@@ -117,9 +118,8 @@ static void handle_secret_get(struct api_request *r)
 		reply_not_found(r, "secret");
 }
 
-static void set_cb(void *arg, enum store_error error, const struct id *id UNUSED)
+static void reply_set(struct api_request *r, enum store_error error, bool is_replaced)
 {
-	struct api_request *r = arg;
 	struct registry *registry = r->coordinator->registry;
 	const struct secret *secret =
 		error == STORE_OK ? registry_secret(registry, r->context) : NULL;
@@ -131,22 +131,33 @@ static void set_cb(void *arg, enum store_error error, const struct id *id UNUSED
 	}
 	struct review *review = review_new(r);
 
-	review_add_secret(review, secret);
+	review_add_secret(review, secret, is_replaced);
 	review_reply(
 		r, review, secret->revision == 1 ? 201 : 200, secret_json_whole(registry, secret));
 }
 
-static bool have_same_value(const struct secret *a, const struct secret *b)
+static void set_cb(void *r, enum store_error error, const struct id *id UNUSED)
 {
-	size_t n = strlen(a->value);
+	reply_set(r, error, false);
+}
 
-	return strlen(b->value) == n && CRYPTO_memcmp(a->value, b->value, n) == 0;
+static void replaced_cb(void *r, enum store_error error, const struct id *id UNUSED)
+{
+	reply_set(r, error, true);
+}
+
+static bool has_value(const struct secret *secret, const char *value)
+{
+	size_t n = strlen(secret->value);
+
+	return strlen(value) == n && CRYPTO_memcmp(secret->value, value, n) == 0;
 }
 
 /* Values cannot be read, so a client needs this to find out whether it has anything to change. */
 static json_t *staged_json(struct api_request *r, const struct staged *staged)
 {
-	bool same = staged->old && have_same_value(staged->old, staged->now);
+	bool same =
+		staged->old && has_value(staged->old, ((const struct secret *)staged->now)->value);
 	const char *kind = !staged->old ? "create" : same ? "unchanged" : "update";
 	json_t *out = secret_json_whole(r->coordinator->registry, same ? staged->old : staged->now);
 
@@ -162,11 +173,13 @@ static void put_secret(struct api_request *r, bool dry_run, const struct secret_
 		.name = r->context,
 		.prepared = fitting,
 		.force = true};
+	const struct secret *old = registry_secret(r->coordinator->registry, r->context);
+	bool is_replaced = old && !has_value(old, member_text_or_empty(r->body, "value"));
 
 	if (dry_run)
 		object_dry_run(r, &put, staged_json);
 	else
-		object_put(r, &put, set_cb);
+		object_put(r, &put, is_replaced ? replaced_cb : set_cb);
 }
 
 /* A request that sets a secret with too many users for one turn of the loop. */

@@ -35,7 +35,7 @@ void channel_set_trouble(struct channel *c, const char *why)
 		if (c->trouble_reported)
 			notify_operator(c, NULL);
 	}
-	if (!why)
+	if (!why || c->kept)
 		return;
 	if (!c->trouble[0]) {
 		c->trouble_since_ms = clock_now_ms();

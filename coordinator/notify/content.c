@@ -40,6 +40,7 @@ struct content *content_new(char *text, const struct alert_event *message)
 	content->direct = message->type == EVENT_DIRECT_MAIL;
 	content->reopens = reopens(message);
 	content->shares_incident = message->incident != NULL;
+	content->repeats_trigger = message->repeats_trigger;
 	if (message->type == EVENT_CLOSED &&
 		value_int(message->incident, "open", 0) +
 				value_int(message->incident, "acknowledged", 0) ==

@@ -11,6 +11,7 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/channel_view.h"
+#include "coordinator/notify/pagers.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -64,7 +65,7 @@ static struct due_backlog backlog_of(const struct delivery_queue *queue)
 		.closes = last->content->type == EVENT_CLOSED,
 		.informs = last->content->effect == EFFECT_INFORMS,
 		.attempted = head->receipts || head->calls > 0 || head->repeated ||
-			     head->content->shares_incident,
+			     head->content->shares_incident || head->content->repeats_trigger,
 		.delayed = queue->delayed};
 
 	/* An attempt that failed may have opened an incident. For a person, an update would most
@@ -102,6 +103,8 @@ static bool is_needed(const struct delivery_queue *queue)
 	const struct channel *c = queue->channel;
 	const struct notify_planner *planner = &c->notify->planner;
 
+	if (c->kept)
+		return false;
 	if (!queue->alert[0])
 		return has_urgent_problem(queue);
 	if (due_newest(queue)->content->settled)
@@ -115,11 +118,6 @@ static bool is_needed(const struct delivery_queue *queue)
 	       planner->needs(planner->arg, queue->alert, c->name);
 }
 
-static bool is_pager(const struct channel *c)
-{
-	return reach_of(c) == REACH_WAKES && !c->type->for_people;
-}
-
 /* A pager gets a change as a trigger, which opens an incident if the first trigger was
  * withdrawn. */
 static bool may_open_incident(const struct delivery_queue *queue)
@@ -128,8 +126,8 @@ static bool may_open_incident(const struct delivery_queue *queue)
 	const struct notify_planner *planner = &c->notify->planner;
 	const struct content *last = due_newest(queue)->content;
 
-	return is_pager(c) && last->type == EVENT_CHANGED && !last->settled && planner->has_woken &&
-	       !planner->has_woken(planner->arg, queue->alert, c->name);
+	return channel_is_pager(c) && last->type == EVENT_CHANGED && !last->settled &&
+	       planner->has_woken && !planner->has_woken(planner->arg, queue->alert, c->name);
 }
 
 static bool resolves_too_early(const struct delivery_queue *queue)
@@ -175,7 +173,7 @@ static bool decide_due(struct store_batch *b, struct delivery_queue *queue, bool
 	 * down. */
 	queue->due.sends &= !queue->awaits_closing || backlog.closes || !c->type->for_people;
 	/* Only a new incident undoes an acknowledgement. */
-	queue->due.wakes |= needed && is_pager(c) && due_newest(queue)->content->reopens;
+	queue->due.wakes |= needed && channel_is_pager(c) && due_newest(queue)->content->reopens;
 	queue->due.sends |= repeats;
 	bool is_planned = queue->alert[0] && !repeats;
 	if (is_planned && queue->due.retraction != RETRACT_NOTHING && planner->retract)
@@ -237,6 +235,8 @@ struct delivery_queue *due_settle(struct store_batch *b, struct delivery_queue *
 		queue->bundled = queue->bundle ? queue->bundled : 0;
 		return queue;
 	}
+	if (removed_pager_postpones(queue))
+		return NULL;
 	return queue->bundle ? decide_due_bundle(b, queue->bundle) : decide_due_single(b, queue);
 }
 
@@ -290,7 +290,7 @@ void due_mark_loudness(struct delivery_queue *leader)
 	const struct bundle *b = leader->bundle;
 	bool loud = false, silent = true;
 
-	if ((reach_of(c) != REACH_BOTH && !is_pager(c)) || !planner->has_wake_after)
+	if ((reach_of(c) != REACH_BOTH && !channel_is_pager(c)) || !planner->has_wake_after)
 		return;
 	for (size_t i = 0; i < (b ? b->n : 1) && !loud; i++) {
 		const struct delivery_queue *queue = b ? b->queue[i] : leader;
@@ -345,7 +345,7 @@ bool notify_is_pager(const struct notify *n, const char *channel)
 {
 	const struct channel *c = channel_find(n, channel);
 
-	return c && is_pager(c);
+	return c && channel_is_pager(c);
 }
 
 static bool has_waking(const struct delivery_queue *queue)

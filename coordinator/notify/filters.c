@@ -4,6 +4,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/notify/channel_view.h"
+#include "coordinator/notify/pagers.h"
 #include "coordinator/registry/receivers/receivers_people.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -66,7 +67,9 @@ bool channel_wants(const struct channel *c, const struct alert_event *message)
 	size_t size_bytes;
 	const struct alert *alert = &message->alert;
 	const char *about = member_text(message->data, "channel");
-	if (!c->conf || c->unusable || channel_is_sender(c) ||
+	if (c->conf && pager_awaits_recovery(c, message))
+		return true;
+	if (!channel_is_configured(c) || c->unusable || channel_is_sender(c) ||
 		(channel_owner(c, &size_bytes) &&
 			!((is_about_sibling(c, about) || is_own_problem(c, message->data)) &&
 				is_recipient(c, message->data))))
@@ -109,6 +112,6 @@ void notify_each_operator_channel(
 {
 	size_t size_bytes;
 	for (const struct channel *c = n->channels; c; c = c->next)
-		if (c->conf && !channel_owner(c, &size_bytes))
+		if (channel_is_configured(c) && !channel_owner(c, &size_bytes))
 			fn(arg, c->conf, ignored_kinds_of(c, organization));
 }

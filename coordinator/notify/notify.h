@@ -172,6 +172,10 @@ struct notify_planner {
 	bool (*has_woken)(void *arg, const char *alert, const char *channel);
 	/* Whether some alert still needs the shared incident KEY. */
 	bool (*has_incident)(void *arg, int64_t key);
+	/* The number of alerts that have an incident at the pager CHANNEL. */
+	size_t (*count_incidents)(void *arg, const char *channel);
+	/* Whether a current pager has an incident whose key is the id of ALERT. */
+	bool (*is_key_held)(void *arg, const char *alert);
 };
 void notify_set_planner(struct notify *notify, struct notify_planner planner);
 
@@ -184,6 +188,8 @@ int64_t notify_failed_wall_ms(const struct notify *notify, const char *channel);
 /* Whether CHANNEL can only wake. */
 bool notify_only_wakes(const struct notify *notify, const char *channel);
 bool notify_is_pager(const struct notify *notify, const char *channel);
+/* Whether CHANNEL is a pager that was removed, and can still resolve its incidents. */
+bool notify_is_removed_pager(const struct notify *notify, const char *channel);
 bool notify_has_digests(const struct notify *notify, const char *channel);
 /* Whether CHANNEL is a pager with one incident for each cause. */
 bool notify_shares_incidents(const struct notify *notify, const char *channel);

@@ -372,6 +372,8 @@ void attempt_done(void *arg, const struct delivery_result *result)
 	int64_t now_ms = clock_now_ms();
 	/* The receiver has accepted another message since this one has failed. */
 	bool is_alone = c->throttle.accepts && queue->first->attempts > 0;
+	bool is_pending = result->outcome == DELIVERY_FAILED ||
+			  result->outcome == DELIVERY_DENIED || result->outcome == DELIVERY_BUSY;
 	queue->sending = NULL;
 	switch (result->outcome) {
 	case DELIVERY_DONE:
@@ -393,6 +395,11 @@ void attempt_done(void *arg, const struct delivery_result *result)
 		update_channel_health(c, result->error);
 		break;
 	case DELIVERY_DENIED:
+		if (c->kept) { /* nobody is going to repair the account of a removed pager */
+			on_final(queue, result, now_ms);
+			is_pending = false;
+			break;
+		}
 		if (is_alone && queue->first->error && !c->trouble[0] &&
 			c->refused_alone < REFUSED_ALONE_MAX) {
 			on_refused_alone(queue, result);
@@ -416,9 +423,7 @@ void attempt_done(void *arg, const struct delivery_result *result)
 	}
 	/* channel_give_up() skips messages in flight, and against a silent receiver a message is in
 	 * flight nearly all the time. */
-	if ((result->outcome == DELIVERY_FAILED || result->outcome == DELIVERY_DENIED ||
-		    result->outcome == DELIVERY_BUSY) &&
-		is_overdue(queue, now_ms))
+	if (is_pending && is_overdue(queue, now_ms))
 		attempt_end(queue, result->error);
 	if (c->trouble[0] && result->outcome != DELIVERY_DEAD)
 		due_report_trouble(c,

@@ -3,6 +3,7 @@
 #include "coordinator/notify/notify_internal.h"
 
 #include "coordinator/notify/channel_view.h"
+#include "coordinator/notify/pagers.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -73,10 +74,14 @@ static void skip_delivery(struct delivery_queue *queue, const char *error)
 static void start_delivery(struct delivery_queue *queue, bool from_memory)
 {
 	struct channel *c = queue->channel;
+	const char *obstacle = queue->direct && !c->type->start_direct
+				       ? "the channel is not an email channel"
+				       : removed_pager_obstacle(c);
 	struct outgoing out;
 
-	if (queue->direct && !c->type->start_direct) {
-		skip_delivery(queue, "the channel is not an email channel");
+	if (obstacle) {
+		message_forget(&queue->message);
+		skip_delivery(queue, obstacle);
 		return;
 	}
 	if (queue->direct) {

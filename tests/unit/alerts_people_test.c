@@ -53,6 +53,11 @@ uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSE
 	return 0;
 }
 
+bool notify_is_removed_pager(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return false;
+}
+
 uint64_t notify_revision(const struct notify *n UNUSED, const char *organization UNUSED)
 {
 	return 0;

@@ -407,6 +407,7 @@ static void a_new_address_gets_one_incident(void **state UNUSED)
 {
 	fail_server();
 	pass(100);
+	json_object_clear(incidents); /* the new address belongs to another service */
 	change_address();
 	pass(100);
 	assert_woken(2, "9 monitors on 192.0.2.1 are down");

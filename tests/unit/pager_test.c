@@ -220,6 +220,107 @@ static void only_a_new_reason_to_wake_ends_an_acknowledgement(void **state)
 	lone_close(&c);
 }
 
+/* ---- changes of the configuration; tests/whole/incidents has those with alerts */
+
+static struct pager_options paging, replaced_paging;
+
+static void send_report(struct stage *s, int number, const char *text)
+{
+	json_t *body = json_loads(text, 0, NULL);
+
+	post(s, 0, number, NULL, body);
+	release(s, number);
+	json_decref(body);
+}
+
+#define PROBLEM(type) "{\"type\":\"coordinator." type "\",\"data\":{\"store\":\"state\"}}"
+
+static void a_problem_of_the_coordinator_is_resolved_after_any_change(void **state)
+{
+	static char down[] = "down", *kinds[] = {down}, names[][8] = {"chat", "duty"},
+		    *formerly[] = {names[0]};
+	enum { REMOVED, FILTERED, RENAMED_AND_FILTERED, CHANGES };
+	struct stage *s = *state;
+
+	paging = (struct pager_options){.key = key, .url = s->url[0]};
+	s->receiver.respond = keep_incident;
+	s->channel[0].to = (struct schema_form){pagerduty_channel.options, &paging};
+	for (int change = 0; change < CHANGES; change++) {
+		struct channel_conf changed = s->channel[0];
+		changed.kinds = (struct strings){kinds, 1};
+		changed.name = names[change == RENAMED_AND_FILTERED];
+		changed.formerly = (struct strings){formerly, change == RENAMED_AND_FILTERED};
+		mock = (struct mock){0};
+		notify_configure(s->notify, s->channel, 1);
+		send_report(s, 3 * change, PROBLEM("degraded"));
+		fixture_wait(s->f, has_ended, s);
+		assert_int_equal(mock.incident, TRIGGERED);
+		notify_configure(s->notify, &changed, change != REMOVED);
+		send_report(s, 3 * change + 1, PROBLEM("recovered"));
+		send_report(s, 3 * change + 2, PROBLEM("degraded"));
+		fixture_wait(s->f, has_ended, s);
+		assert_int_equal(mock.incident, RESOLVED);
+		assert_int_equal(mock.events, 2);
+		notify_configure(s->notify, NULL, 0);
+		assert_null(channel_find(s->notify, changed.name));
+	}
+}
+
+static void on_trouble(void *arg UNUSED, const char *channel, const char *why)
+{
+	if (why)
+		fail_msg("%s is reported as failing: %s", channel, why);
+}
+
+/* The service may have been deleted before the channel. */
+static void a_removed_pager_that_is_refused_alarms_nobody(void **state)
+{
+	struct stage *s = *state;
+
+	paging = (struct pager_options){.key = key, .url = s->url[0]};
+	s->channel[0].to = (struct schema_form){pagerduty_channel.options, &paging};
+	notify_configure(s->notify, s->channel, 1);
+	notify_on_trouble(s->notify, on_trouble, NULL);
+	SCRIPT(s, OK200, "HTTP/1.1 400 Bad Request\r\n\r\nInvalid routing key");
+	send_report(s, 1, PROBLEM("degraded"));
+	fixture_wait(s->f, has_ended, s);
+	notify_configure(s->notify, NULL, 0);
+	send_report(s, 2, PROBLEM("recovered"));
+	fixture_wait(s->f, has_ended, s);
+	assert_counts(s, 0, 1, 1, 1);
+}
+
+static struct stage *stage;
+static struct channel_conf replaced;
+
+static const char *replace_key_meanwhile(const char *body UNUSED)
+{
+	if (stage->receiver.n == 0)
+		notify_configure(stage->notify, &replaced, 1);
+	return OK200;
+}
+
+/* A repeated page is a resolve and a trigger, which are composed together. */
+static void the_second_request_of_a_page_has_no_replaced_key(void **state)
+{
+	static char new_key[] = "ffffffffffffffffffffffffffffffff";
+	struct stage *s = stage = *state;
+
+	paging = (struct pager_options){.key = key, .url = s->url[0]};
+	replaced_paging = (struct pager_options){.key = new_key, .url = s->url[0]};
+	s->channel[0].to = (struct schema_form){pagerduty_channel.options, &paging};
+	replaced = s->channel[0];
+	replaced.to.object = &replaced_paging;
+	notify_configure(s->notify, s->channel, 1);
+	s->receiver.respond = replace_key_meanwhile;
+	send_report(
+		s, 1, "{\"type\":\"coordinator.degraded\",\"data\":{\"store\":\"connection\"}}");
+	fixture_wait(s->f, has_ended, s);
+	assert_non_null(strstr(s->receiver.request[s->receiver.n - 1].body, "trigger"));
+	for (int i = 1; i < s->receiver.n; i++)
+		assert_non_null(strstr(s->receiver.request[i].body, new_key));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -231,6 +332,12 @@ int main(void)
 			a_change_that_wakes_notifies_again, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			only_a_new_reason_to_wake_ends_an_acknowledgement, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			a_problem_of_the_coordinator_is_resolved_after_any_change, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			a_removed_pager_that_is_refused_alarms_nobody, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			the_second_request_of_a_page_has_no_replaced_key, setup, teardown),
 	};
 	setenv("TZ", "UTC", 1);
 	tzset();

@@ -81,6 +81,10 @@ static bool act(int index)
 	} else if (a->verb <= DO_PROBE) {
 		note(index, NULL);
 		probes_follow();
+	} else if (a->verb == DO_PAGER) { /* the pager can get requests before the response */
+		const struct world before = play->world;
+		note(index, NULL);
+		json_decref(people_act(&before, a));
 	} else if (a->verb < DO_STOP) {
 		json_t *saw = people_act(&play->world, a);
 		if (saw)
@@ -94,7 +98,7 @@ static bool act(int index)
 	return true;
 }
 
-/* Dead letters are errors, but in the last mile they are expected. */
+/* Dead letters are errors, but in the last mile and for removed pagers they are expected. */
 static bool drop_dead_letter(int priority UNUSED, const char *line)
 {
 	return strstr(line, "notify.dead");
@@ -105,7 +109,8 @@ void driver_run_loop(struct loop *loop)
 	const struct history *h = play->h;
 	bool runs = true;
 
-	if (play->world.with[WITH_PEOPLE] && !(play->options & PLAY_LOGS))
+	if ((play->world.with[WITH_PEOPLE] || play->world.with[WITH_INCIDENTS]) &&
+		!(play->options & PLAY_LOGS))
 		log_set_sink(drop_dead_letter);
 	recipients_start(loop, &play->world);
 	calls_start(loop, &play->world);

@@ -18,6 +18,8 @@ static const char *const contents[] = {"first", "differs", "second", "third", NU
 static const char *const figures[] = {"probes", "interval", "wake-after", "monitors", "seed", NULL};
 static const char *const handlings[] = {"acknowledge", "resolve", NULL};
 static const char *const extents[] = {"one", "most", "all", NULL};
+static const char *const pager_changes[] = {
+	"add", "remove", "token", "rename", "replace", "route", "grouping", NULL};
 static const char *const findings[] = {
 	"up", "slow", "crawling", "503", "refusal", "timeout", "403", NULL};
 
@@ -61,6 +63,7 @@ const struct verb_form verb_forms[VERBS] = {
 	[DO_RENAME]         = {"rename",         {monitor_names, 0}, {NULL, 0}},
 	[DO_RENAME_CHANNEL] = {"rename-channel", {channel_names, 0}, {NULL, 0}},
 	[DO_MOVE]           = {"move",           {monitor_names, 0}, {NULL, 0}},
+	[DO_PAGER]          = {"pager",          {pager_names, 0},   {pager_changes, 0}},
 	[DO_STOP]           = {"stop",           {NULL, 0},          {NULL, 900}},
 	[DO_KILL]           = {"kill",           {NULL, 0},          {NULL, 900}},
 	[DO_CRASH]          = {"crash",          {NULL, 0},          {NULL, 900}},

@@ -56,7 +56,8 @@ enum verb {
 	DO_RETIME, /* a change of the interval, which keeps them */
 	DO_RENAME,
 	DO_RENAME_CHANNEL,
-	DO_MOVE, /* into the service "shop", or out of it */
+	DO_MOVE,  /* into the service "shop", or out of it */
+	DO_PAGER, /* a change of a pager or of its secret */
 	/* The operator. The value is the time for which the coordinator is stopped. */
 	DO_STOP,
 	DO_KILL,
@@ -89,10 +90,10 @@ struct verb_form {
 };
 extern const struct verb_form verb_forms[VERBS];
 
-/* False for the verbs that only last_mile/ and waking/ use. */
+/* False for the verbs that only last_mile/, waking/ and incidents/ use. */
 static inline bool verb_is_general(enum verb verb)
 {
-	return verb != DO_GIVEN && (verb < DO_PRESSES || verb > DO_STALL);
+	return verb != DO_GIVEN && verb != DO_PAGER && (verb < DO_PRESSES || verb > DO_STALL);
 }
 
 /* Adds A, but not before the last action. */

@@ -10,7 +10,8 @@
 
 const char *const law_names[] = {"none", "notified", "undisturbed", "true", "agreed", "ordered",
 	"runs", "reached", "spared", "obeyed", "current", "unalarmed", "total", "majority", "brief",
-	"unhindered", "alike", "once", "again", "unassuming", "muted", "over", NULL};
+	"unhindered", "alike", "once", "again", "unassuming", "muted", "over", "resolved", "kept",
+	NULL};
 
 void ruling_require(
 	struct ruling *r, int now_s, enum law law, bool holds, const char *rule, va_list args)

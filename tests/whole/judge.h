@@ -36,6 +36,9 @@ enum law {
 	LAW_UNASSUMING,
 	LAW_MUTED,
 	LAW_OVER,
+	/* The laws of incidents/. */
+	LAW_RESOLVED,
+	LAW_KEPT,
 	LAWS
 };
 extern const char *const law_names[];

@@ -5,9 +5,10 @@
  * whole survey N    the same, but it only lists all that break a law
  * whole last-mile [N], whole last-mile-survey N   the same two with histories of the last mile
  * whole waking [N], whole waking-survey N         and with those of the guarantees and laws of waking
+ * whole incidents [N], whole incidents-survey N   and with pagers that are changed during incidents
  * whole twins FAMILY N  plays N histories of random, last-mile or waking, each also as its twin (twin.h)
  * whole pairs [TEXT] plays the pairs of kinds and actions whose names have TEXT; a whole name is traced
- * whole draw [last-mile|waking]  prints one random history
+ * whole draw [last-mile|waking|incidents]  prints one random history
  * whole record FILE plays this history, and prints its record for tests/compare
  * whole kill LAW [NAME]  succeeds if this pair or file, or else a random history, breaks LAW, as it has to for a mutant
  *
@@ -17,6 +18,7 @@
 
 #include "tests/prop/rng.h"
 #include "tests/unit/size.h"
+#include "tests/whole/incidents/incidents.h"
 #include "tests/whole/last_mile/last_mile.h"
 #include "tests/whole/pairs.h"
 #include "tests/whole/waking/guarantees.h"
@@ -33,6 +35,7 @@ static const struct family {
 	{"random", "survey", history_draw, LAW_NOTIFIED, LAW_RUNS, 3},
 	{"last-mile", "last-mile-survey", last_mile_draw, LAW_RUNS, LAW_UNALARMED, 3},
 	{"waking", "waking-survey", guarantees_draw, LAW_TOTAL, LAW_OVER, 20},
+	{"incidents", "incidents-survey", incidents_draw, LAW_RESOLVED, LAW_KEPT, 20},
 };
 
 static const struct family *family_named(const char *name)

@@ -6,6 +6,7 @@
 #include "proto/base/text.h"
 #include "tests/whole/client.h"
 #include "tests/whole/file.h"
+#include "tests/whole/incidents/incidents.h"
 #include "tests/whole/last_mile/setting.h"
 #include "tests/whole/recipients.h"
 #include "tests/whole/twin.h"
@@ -54,6 +55,8 @@ void people_install(const struct world *w, char (*tokens)[PROBES_TOKEN_SIZE])
 								    channel_names[c])),
 				"PUT " V1 "/secrets/%s", channel_names[c]));
 	apply(w);
+	if (w->with[WITH_INCIDENTS])
+		pagers_configure(w);
 }
 
 void people_run_job(const struct world *w)
@@ -259,6 +262,10 @@ json_t *people_act(const struct world *w, const struct action *a)
 		return take_over(w, a);
 	case DO_LOOK:
 		return look(w);
+	case DO_PAGER:
+		world_apply(&after, a);
+		pagers_configure(&after);
+		return json_true();
 	default:
 		world_apply(&after, a);
 		return apply(&after);

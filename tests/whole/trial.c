@@ -2,6 +2,7 @@
 #include "tests/whole/trial.h"
 
 #include "proto/base/mem.h"
+#include "tests/whole/incidents/incidents.h"
 #include "tests/whole/last_mile/last_mile.h"
 #include "tests/whole/record.h"
 #include "tests/whole/sandbox.h"
@@ -66,7 +67,8 @@ static void play_and_judge(void *arg)
 
 	world_begin(&world, h);
 	if (ran)
-		(world.with[WITH_PEOPLE] ? last_mile_judge
+		(world.with[WITH_PEOPLE]             ? last_mile_judge
+			: world.with[WITH_INCIDENTS] ? incidents_judge
 			: world.with[WITH_GUARANTEES]
 				? guarantees_judge
 				: judge_record)(h, record, options & PLAY_TRACES, &out->ruling);

@@ -1,6 +1,6 @@
 # The simulation of the whole coordinator. tests/README.md describes the targets.
 
-.PHONY: whole whole-last-mile whole-waking whole-pairs whole-mutants compare
+.PHONY: whole whole-last-mile whole-waking whole-incidents whole-pairs whole-mutants compare
 
 WHOLE_OBJ := $(call obj,$(wildcard tests/whole/*.c tests/whole/*/*.c)) $(BUILD)/obj/tests/whole/coordinator.o
 SIM_OBJ   := $(call obj,$(wildcard tests/sim/*.c) $(patsubst %,tests/whole/%.c,client coordinator disk machine sandbox uplink))
@@ -26,6 +26,10 @@ whole-waking: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)$(call brief,$@) $< $(wildcard tests/whole/waking/histories/*)
 	$(Q)$(call brief,$@-random) $< waking $(HISTORIES)
 	$(Q)$(call brief,$@-twins) $< twins waking $(or $(HISTORIES),$(if $(FULL),100,8))
+
+whole-incidents: $(BUILD)/tests/whole | $(SHARED)
+	$(Q)$(call brief,$@) $< $(wildcard tests/whole/incidents/histories/*)
+	$(Q)$(call brief,$@-random) $< incidents $(HISTORIES)
 
 compare: $(BUILD)/tests/whole | $(SHARED)
 	+$(Q)$(if $(IN_SUITE),$(call brief,$@)) $(PYTHON) -B tests/compare/compare_releases.py $< $(addprefix --with ,$(WITH)) \

@@ -10,8 +10,9 @@ import sys
 
 OUTAGE, PLANNER = "coordinator/core/outage/outage.c", "coordinator/core/planner/planner.c"
 RECIPIENTS, ROUTES = "coordinator/core/planner/planner_recipients.c", "coordinator/core/planner/planner_routes.c"
-CLOCK = "coordinator/core/outage/outage_clock.c"
+CLOCK, PAGERS = "coordinator/core/outage/outage_clock.c", "coordinator/core/planner/planner_pagers.c"
 LAST_MILE, WAKING = "tests/whole/last_mile/histories/", "tests/whole/waking/histories/"
+INCIDENTS = "tests/whole/incidents/histories/"
 # The regional alert is taken for a digest, but is added to none.
 LONE_REGIONAL_WAITS = ("coordinator/notify/digests.c", "if (!b && !was_called &&",
                        "if (!b && queue->alert[0] && !queue->first->content->facts.down)\n\t\treturn true;\n\tif (!b && !was_called &&")
@@ -44,6 +45,14 @@ MUTANTS = {
     "forecast_misses_certificate": ("true", "coordinator/verdicts/thresholds/forecasts.c", "alerts_case(alerts, ALERT_CERTIFICATE, &wd->id)", "false"),
     "forecast_follows_other_threshold": ("true", "coordinator/verdicts/thresholds/forecasts.c", "if (is_forecast_of(alert, of))\n", "if (of == FORECAST_VALUE)\n"),
     "only_first_rise_wakes": ("notified", "coordinator/messages/effect.c", "message->wakes = must_wake && !wakes(message);", ""),
+    # Pagers that are changed during an incident.
+    "new_address_forgets_incident": ("kept", RECIPIENTS, "r->may_notify && !recipient.target->is_pager &&", "r->may_notify &&"),
+    "new_address_repeats_nothing": ("kept", PAGERS, "recipient->address != ADDRESS_CHANGED ||", "true ||"),
+    "new_name_is_another_pager": ("kept", PAGERS, "one->target = find_by_address(r, one);", "one->target = NULL;"),
+    "removed_pager_resolves_nothing": ("resolved", "coordinator/notify/configure.c", "\t\tremoved_pager_keep(c);", "\t\t;"),
+    "removed_pager_uses_old_secret": ("resolved", "coordinator/notify/pagers.c", "if (!c->kept || !c->written ||", "if (true ||"),
+    "repeated_trigger_takes_resolve_along": ("resolved", "coordinator/notify/due.c", " || head->content->repeats_trigger", ""),
+    "failed_resolve_ends_new_incident": ("kept", "coordinator/notify/pagers.c", "if (!queue->channel->kept ||", "if (true ||"),
     # The last mile.
     "lone_regional_waits": ("reached", *LONE_REGIONAL_WAITS),
     "watchdog_finds_lone_regional": ("unalarmed", *LONE_REGIONAL_WAITS),
@@ -125,6 +134,13 @@ SCRIPTS = {
     "damped_spike_pages": WAKING + "damped_spike_during_warning",
     "dip_restarts_wait": WAKING + "threshold_wavers",
     "early_acknowledgement_stays": WAKING + "threshold_after_early_acknowledgement",
+    "new_address_forgets_incident": INCIDENTS + "new_token_of_shared_incident",
+    "new_address_repeats_nothing": INCIDENTS + "new_token_of_shared_incident",
+    "new_name_is_another_pager": INCIDENTS + "new_token_of_shared_incident",
+    "removed_pager_resolves_nothing": INCIDENTS + "pager_is_removed",
+    "removed_pager_uses_old_secret": INCIDENTS + "secret_of_removed_pager_is_replaced",
+    "repeated_trigger_takes_resolve_along": INCIDENTS + "outage_ends_before_repeated_trigger",
+    "failed_resolve_ends_new_incident": INCIDENTS + "resolve_is_retried_after_new_trigger",
 }
 
 

@@ -3,6 +3,7 @@
 
 #include "proto/base/mem.h"
 #include "quorate/alert_kind.h"
+#include "tests/whole/incidents/incidents.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -12,7 +13,8 @@ const char *const subject_names[] = {"switch", "shop", "wiki", "slo", "probes", 
 const char *const variant_names[] = {"one-monitor", "ping", "job", "month-end", "people",
 	"wake-after", "customer", "provider", "customer-acks", "guarantees", "shared", "only-down",
 	"only-critical", "bans-to-chat", "per-cause", "push", "reminders", "one-server", "steps",
-	NULL};
+	"incidents", "one-service", NULL};
+const char *const pager_names[] = {"first", "second", NULL};
 const char *const kind_names[] = {"down", "slow", "certificate", "loss", "value", "addresses",
 	"failures", "regional", "undetermined", "flapping", "probe", "objective", "forecast",
 	"differs", "changed", NULL};
@@ -63,13 +65,15 @@ static int64_t origin_wall_ms;
 
 void world_begin(struct world *w, const struct history *h)
 {
-	*w = (struct world){.given = {PROBES, INTERVAL_S, WAKE_AFTER_S, 1}};
+	*w = (struct world){
+		.given = {PROBES, INTERVAL_S, WAKE_AFTER_S, 1}, .pager = {{.is_configured = true}}};
 	for (int i = 0; i < h->n; i++)
 		if (h->action[i].verb == DO_WITH)
 			w->with[h->action[i].object] = true;
 		else if (h->action[i].verb == DO_GIVEN)
 			w->given[h->action[i].object] = h->action[i].value;
 	ensure(w->given[GIVEN_PROBES] <= PROBES_MAX);
+	w->with[WITH_GUARANTEES] |= w->with[WITH_INCIDENTS];
 	w->with[WITH_PING] &= !w->with[WITH_JOB];
 	/* 2026-02-01 00:00 UTC, or 2026-01-05 10:00 UTC */
 	origin_wall_ms = 1000 * (w->with[WITH_MONTH_END] ? INT64_C(1769904000) - MONTH_END_S
@@ -110,6 +114,8 @@ bool world_allows(const struct world *w, const struct action *a)
 	const char *const *names = verb_forms[a->verb].object.names;
 	bool ping = world_is(w, a->object, WITH_PING), job = world_is(w, a->object, WITH_JOB);
 
+	if (a->verb == DO_PAGER)
+		return pagers_allow(w, a);
 	if (a->verb == DO_SET && a->object == OPTION_PARENT)
 		return world_has(w, SWITCH);
 	if ((names != monitor_names && names != subject_names) || a->object >= MONITORS)
@@ -218,6 +224,9 @@ void world_apply(struct world *w, const struct action *a)
 	switch (a->verb) {
 	case DO_SITE:
 		w->site[a->object] = (enum site)a->value;
+		break;
+	case DO_PAGER:
+		pagers_apply(w, a);
 		break;
 	case DO_LIMIT:
 		w->limited[a->object] = a->value;

@@ -76,8 +76,10 @@ enum variant {
 	WITH_PER_CAUSE,     /* the pager has `incidents: per_cause` */
 	WITH_PUSH,          /* ntfy has the route of the pager, and fails when the chat does */
 	WITH_REMINDERS,
-	WITH_ONE_SERVER, /* the switch is on the server of the shop and the wiki */
-	WITH_STEPS,      /* ntfy is an escalation step behind the pager; no judge knows that */
+	WITH_ONE_SERVER,  /* the switch is on the server of the shop and the wiki */
+	WITH_STEPS,       /* ntfy is an escalation step behind the pager; no judge knows that */
+	WITH_INCIDENTS,   /* the pagers and the judge of incidents/ */
+	WITH_ONE_SERVICE, /* both of those pagers lead to the same service */
 	VARIANTS
 };
 extern const char *const variant_names[];
@@ -222,6 +224,23 @@ enum service {
 enum habit { HABIT_ABSENT, HABIT_LISTENS };
 extern const char *const way_names[], *const service_names[], *const habit_names[];
 
+/* The pagers of incidents/. At first, only the first one is configured. */
+enum { PAGERS = 2 };
+extern const char *const pager_names[];
+enum pager_change {
+	CHANGE_ADD,
+	CHANGE_REMOVE,
+	CHANGE_TOKEN,   /* its service gets another routing key, and the secret is replaced */
+	CHANGE_RENAME,  /* with `formerly` */
+	CHANGE_REPLACE, /* a rename without it */
+	CHANGE_ROUTE,   /* the route ceases to name it, or names it again */
+	CHANGE_GROUPING /* the other value of `incidents` */
+};
+struct pager {
+	bool is_configured, is_unrouted, is_regrouped, has_formerly;
+	int renames;
+};
+
 /* What the coordinator stores, and a restore therefore takes back. */
 struct settings {
 	bool option[OPTIONS], route[ROUTES];
@@ -249,6 +268,8 @@ struct world {
 	enum finding finds[MONITORS][PROBES_MAX];
 	enum service service[WAYS];
 	enum habit habit[PERSONS];
+	struct pager pager[PAGERS];
+	int tokens[PAGERS]; /* how often each service has got a new key */
 	struct settings set, backup;
 	bool has_backup;
 	int started_s; /* of the coordinator; in the future while it is stopped */

@@ -54,6 +54,12 @@ void unnotified_clear(struct review *v);
 /* ---- unused.c */
 void unused_examine(struct review *v, const struct receivers *old, const struct receivers *now);
 
+/* ---- incidents.c */
+void incidents_examine_receivers(
+	struct review *v, const struct receivers *old, const struct receivers *now);
+/* SECRET of the organization of RC has another value. */
+void incidents_examine_secret(struct review *v, const struct receivers *rc, const char *secret);
+
 /* ---- unchecked.c */
 void unchecked_examine(struct review *v, const struct monitor *old, const struct monitor *now);
 bool review_url_is_loopback(const char *url);

@@ -50,6 +50,7 @@ void review_add_receivers(
 {
 	unreachable_examine(v, old, now, NULL);
 	unused_examine(v, old, now);
+	incidents_examine_receivers(v, old, now);
 	reach_change_add_receivers(v->reach, old, now);
 }
 
@@ -76,7 +77,7 @@ void review_add_monitor(struct review *v, const struct monitor *old, const struc
 	reach_change_add_monitor(v->reach, old, now);
 }
 
-void review_add_secret(struct review *v, const struct secret *secret)
+void review_add_secret(struct review *v, const struct secret *secret, bool is_replaced)
 {
 	const char *slash = strchr(secret->name, '/');
 	char *owner = slash ? mem_strndup(secret->name, (size_t)(slash - secret->name))
@@ -85,6 +86,8 @@ void review_add_secret(struct review *v, const struct secret *secret)
 
 	if (rc)
 		unreachable_examine(v, NULL, rc, secret->name);
+	if (rc && is_replaced)
+		incidents_examine_secret(v, rc, secret->name);
 	free(owner);
 }
 

@@ -31,8 +31,8 @@ void review_add_receivers(
 	struct review *v, const struct receivers *old, const struct receivers *now);
 /* NOW is NULL for a monitor that is removed. */
 void review_add_monitor(struct review *v, const struct monitor *old, const struct monitor *now);
-/* SECRET has a new value, which may be the URL of a channel. */
-void review_add_secret(struct review *v, const struct secret *secret);
+/* SECRET was set, and may be the URL of a channel. IS_REPLACED: it had another value. */
+void review_add_secret(struct review *v, const struct secret *secret, bool is_replaced);
 
 /* Does a small part of the work, and returns false when none is left. */
 bool review_step(struct review *v);

@@ -23,9 +23,11 @@
  * 2. A recipient's first message is an opening. Each opening gets exactly one closing, unless all
  *    routes that have named the recipient say `recoveries: false`. Nothing follows the closing,
  *    until the alert is reopened. A renamed channel is the same recipient, and one with another
- *    address a new one. A removed channel gets nothing but its closing. A pager gets its closing
- *    early if the failure is over (law 13), and the alert would no longer reach it. It is then a
- *    new recipient.
+ *    address a new one. A removed channel gets nothing but its closing.
+ *    A pager stays the same recipient if its name or its address changes, and gets its opening
+ *    again when it is on duty. It gets its closing early if the failure is over (law 13), and the
+ *    alert would no longer reach it; or if it was removed, and no other pager holds the key of its
+ *    incident. It is then a new recipient.
  * 3. An acknowledgement covers the kind and the severity that it was given for, and lower
  *    severities. It lapses when the alert gets worse, but applies again if the alert returns to
  *    what it covered while law 7 still withholds that change. It ceases to cover a critical
@@ -245,6 +247,9 @@ enum planner_message {
 	MESSAGE_CLOSING
 };
 
+/* The `address` of a pager that has an incident, and whose name or address has changed since. */
+#define ADDRESS_CHANGED UINT32_MAX
+
 struct planner_recipient {
 	/* These members have to be kept between runs, for recipients that are `notified`. */
 	const char *channel;
@@ -261,9 +266,13 @@ struct planner_recipient {
 	bool joined;      /* it was paged early, together with another alert (law 12) */
 	/* For the caller: the key of a pager incident that several alerts share; 0: none. */
 	int64_t incident;
+	/* An input of a run: it is a pager that was removed, and can still get its closing. */
+	bool is_removed_pager;
 	/* These are results of a run. */
-	bool invites; /* other alerts may join the page that is due (law 12) */
-	bool wakes;   /* the message that is due is a page */
+	bool has_new_address; /* this run has found that of a pager changed */
+	bool repeats_opening; /* the opening that is due is for an incident that the pager has */
+	bool invites;         /* other alerts may join the page that is due (law 12) */
+	bool wakes;           /* the message that is due is a page */
 	/* A step that is due names it now, or it is unrouted (law 4). */
 	bool on_duty;
 	/*

@@ -172,6 +172,14 @@ void planner_prepare_recipients(struct planner_pass *r);
 void planner_visit_target(struct planner_pass *r, size_t index, const struct step_visit *visit);
 void planner_visit_unrouted(struct planner_pass *r);
 
+/* ---- planner_pagers.c */
+/* Notes the pagers that have a new name or address. The recipients must have their `target`. */
+void planner_follow_pagers(struct planner_pass *r);
+/* Makes the opening of RECIPIENT due again if it is such a pager, and returns whether it is. */
+bool planner_repeat_opening(struct planner_pass *r, struct planner_recipient *recipient);
+/* Call after planner_visit_all(), which adds the pagers that are going to hold a key. */
+void planner_close_removed_pagers(struct planner_pass *r);
+
 /* ---- planner_episode.c */
 void planner_update_episode(struct planner_pass *r);
 /*

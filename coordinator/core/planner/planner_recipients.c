@@ -39,12 +39,6 @@ const struct planner_route *planner_find_route(
 	return NULL;
 }
 
-static bool has_new_address(const struct planner_recipient *recipient)
-{
-	return recipient->address != 0 && recipient->target->address != 0 &&
-	       recipient->address != recipient->target->address;
-}
-
 /*
  * Whether this run pages RECIPIENT again. It does not if RECIPIENT was already paged after the
  * worse outage began.
@@ -72,6 +66,12 @@ static void refresh_recipient(const struct planner_pass *r, struct planner_recip
 		recipient->wakes_wall_ms = 0;
 }
 
+static bool has_new_address(const struct planner_recipient *recipient)
+{
+	return recipient->address != 0 && recipient->target->address != 0 &&
+	       recipient->address != recipient->target->address;
+}
+
 void planner_prepare_recipients(struct planner_pass *r)
 {
 	struct planner_history *h = r->history;
@@ -80,11 +80,16 @@ void planner_prepare_recipients(struct planner_pass *r)
 
 	for (size_t i = 0; i < r->routing->n_targets; i++)
 		r->marks[i] = (struct planner_mark){0};
+	for (size_t i = 0; i < h->n_recipients; i++)
+		h->recipients[i].target =
+			h->recipients[i].notified
+				? planner_find_channel(r->routing, h->recipients[i].channel)
+				: NULL;
+	planner_follow_pagers(r);
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		struct planner_recipient recipient = h->recipients[i];
 		if (!recipient.notified)
 			continue;
-		recipient.target = planner_find_channel(r->routing, recipient.channel);
 		recipient.due = MESSAGE_NONE;
 		recipient.wakes = recipient.invites = recipient.on_duty = false;
 		recipient.relieved = true;
@@ -93,7 +98,8 @@ void planner_prepare_recipients(struct planner_pass *r)
 		if (recipient.target) {
 			struct planner_mark *mark =
 				&r->marks[recipient.target - r->routing->targets];
-			if (r->may_notify && has_new_address(&recipient))
+			if (r->may_notify && !recipient.target->is_pager &&
+				has_new_address(&recipient))
 				continue;
 			refresh_recipient(r, &recipient);
 			if (recipient.joined)
@@ -304,14 +310,16 @@ static void plan_page(
 			next_at(r, r->now_wall_ms + 1);
 		else if (needs_page)
 			recipient->due = MESSAGE_WAKING;
-		else
+		else if (!planner_repeat_opening(r, recipient))
 			plan_reminder(r, recipient, visit);
 		if (recipient->due == MESSAGE_WAKING && !r->has_update)
 			r->result.stepped = true;
 	}
 	recipient->wakes = recipient->due != MESSAGE_NONE;
-	if (!recipient->wakes)
+	if (!recipient->wakes || recipient->repeats_opening)
 		return;
+	if (recipient->address == ADDRESS_CHANGED)
+		recipient->address = recipient->target->address;
 	const struct planner_wake *option =
 		waking_effective_wake_after(r->alert, r->routing, visit->route);
 	if (option->is_set)
