@@ -8,10 +8,13 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/rand.h"
+#include "proto/base/text.h"
 
 #define REASON_MAX  500
 #define MUTE_MAX_MS (INT64_C(366) * 86400000)
 #define NEW_MUTE_MS 3600000
+/* The reason also tells these mutes from others. */
+#define NEW_MUTE_REASON "created by apply --mute-new"
 
 #define OF(member) offsetof(struct mute, member)
 // clang-format off
@@ -107,6 +110,15 @@ const struct mute *registry_mute_of(struct registry *r, const struct monitor *m,
 	return last;
 }
 
+bool registry_is_muted_as_new(struct registry *r, const struct monitor *m, int64_t wall_ms)
+{
+	OBJECTS_FOREACH_OF (r, &mute_type, m->organization, struct mute, mute)
+		if (mute->to_wall_ms > wall_ms && text_same(mute->reason, NEW_MUTE_REASON) &&
+			mute_covers(mute, m))
+			return true;
+	return false;
+}
+
 /* The mute itself cannot follow, because its owner could then silence a monitor of another
  * organization. */
 struct mute *mute_after_move(
@@ -127,7 +139,9 @@ struct mute *mute_after_move(
 		.for_ms = UNSET,
 		/* The former organization's reason is not for the new one to read. */
 		.reason = mem_strdup(
-			old->about.organization ? "muted before it was moved" : old->reason),
+			old->about.organization && !text_same(old->reason, NEW_MUTE_REASON)
+				? "muted before it was moved"
+				: old->reason),
 		.by = mem_strdup(old->by),
 		.created_wall_ms = wall_ms};
 	mute->about.monitors.item[0] = mem_strdup(id_format(&to->id, id));
@@ -164,7 +178,7 @@ static json_t *stage_part(struct transaction *t, const char *organization, const
 			.monitors = {mem_array(n, sizeof(char *)), n}},
 		.to_wall_ms = wall_ms + NEW_MUTE_MS,
 		.for_ms = UNSET,
-		.reason = mem_strdup("created by apply --mute-new"),
+		.reason = mem_strdup(NEW_MUTE_REASON),
 		.by = mem_strdup(t->name),
 		.by_customer = scope_is_customers(t->scope),
 		.created_wall_ms = wall_ms};

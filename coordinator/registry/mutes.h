@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Mutes: from now until a time, nobody is notified of the alerts of some monitors (law 7 of
- * core/planner/planner.h). Nothing else reads them: states, alerts, the ledger and status pages are
- * not affected.
+ * core/planner/planner.h). States, the ledger and status pages are not affected. Neither are alerts,
+ * except that a parent which is muted as new holds back only muted children.
  */
 #ifndef QUORATE_REGISTRY_MUTES_H
 #define QUORATE_REGISTRY_MUTES_H
@@ -25,6 +25,8 @@ extern const struct object_type mute_type;
 
 /* The mute that covers M at WALL_MS, of several the one that ends last; NULL: none. */
 const struct mute *registry_mute_of(struct registry *r, const struct monitor *m, int64_t wall_ms);
+/* Whether a mute of `apply --mute-new` covers M at WALL_MS. */
+bool registry_is_muted_as_new(struct registry *r, const struct monitor *m, int64_t wall_ms);
 /* A new mute that gives TO the rest of the mute of FROM, the same monitor before a move. It is not
  * registered yet. NULL: none is needed. */
 struct mute *mute_after_move(

@@ -414,6 +414,8 @@ void bursts_clear(struct verdicts *v);
 /* ---- parents.c */
 /* Before WD is evaluated: tells its watch whether parents hold its alerts back. */
 void parents_set_block(struct watched_monitor *wd, int64_t now_ms);
+/* Call once a second, because the end of a mute can release WD without a vote. */
+void parents_review_block(struct watched_monitor *wd);
 /* The id of the ancestor whose outage holds back the alerts of WD; NULL: none is down. */
 const struct id *parents_find_down_ancestor(struct watched_monitor *wd);
 /* After WD was evaluated: asks for checks of its parents, and evaluates its children if their

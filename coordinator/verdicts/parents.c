@@ -7,21 +7,46 @@
 
 #include "coordinator/core/parents.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/mutes.h"
 #include "proto/base/clock.h"
 
 /* ---- before and after an evaluation */
 
+/*
+ * Lists the ancestors that can hold WD back now, and returns their number. A new parent is muted
+ * because its check may be wrong, so it must not hide the outage of a child that is not muted.
+ */
+static int list_effective_ancestors(
+	const struct watched_monitor *wd, struct watched_monitor *out[ANCESTORS_MAX])
+{
+	struct registry *r = wd->v->c->registry;
+	int n = 0;
+
+	for (int i = 0; i < wd->n_ancestors; i++)
+		if (!registry_is_muted_as_new(r, &wd->ancestor[i]->entry->m, clock_wall_ms()) ||
+			registry_mute_of(r, &wd->entry->m, clock_wall_ms()))
+			out[n++] = wd->ancestor[i];
+	return n;
+}
+
 static enum watch_block find_blocking_parent(
 	const struct watched_monitor *wd, const struct watched_monitor **blocker)
 {
+	struct watched_monitor *ancestors[ANCESTORS_MAX];
 	const struct watch *parents[ANCESTORS_MAX];
-	int i = 0;
+	int n = list_effective_ancestors(wd, ancestors), i = 0;
 
-	for (int k = 0; k < wd->n_ancestors; k++)
-		parents[k] = wd->ancestor[k]->w;
-	enum watch_block block = parents_find_block(wd->w, parents, wd->n_ancestors, &i);
-	*blocker = block == BLOCK_NONE ? NULL : wd->ancestor[i];
+	for (int k = 0; k < n; k++)
+		parents[k] = ancestors[k]->w;
+	enum watch_block block = parents_find_block(wd->w, parents, n, &i);
+	*blocker = block == BLOCK_NONE ? NULL : ancestors[i];
 	return block;
+}
+
+void parents_review_block(struct watched_monitor *wd)
+{
+	if (wd->w->block == BLOCK_PARENT && !parents_find_down_ancestor(wd))
+		verdicts_evaluate(wd);
 }
 
 void parents_set_block(struct watched_monitor *wd, int64_t now_ms)
@@ -44,15 +69,17 @@ const struct id *parents_find_down_ancestor(struct watched_monitor *wd)
 
 static void request_parent_checks(struct watched_monitor *wd)
 {
+	struct watched_monitor *ancestors[ANCESTORS_MAX];
 	struct watch *parents[ANCESTORS_MAX];
 	bool asked[ANCESTORS_MAX];
+	int n = list_effective_ancestors(wd, ancestors);
 
-	for (int i = 0; i < wd->n_ancestors; i++)
-		parents[i] = wd->ancestor[i]->w;
-	parents_request_checks(wd->w, parents, wd->n_ancestors, asked);
-	for (int i = 0; i < wd->n_ancestors; i++)
+	for (int i = 0; i < n; i++)
+		parents[i] = ancestors[i]->w;
+	parents_request_checks(wd->w, parents, n, asked);
+	for (int i = 0; i < n; i++)
 		if (asked[i])
-			verdicts_evaluate(wd->ancestor[i]);
+			verdicts_evaluate(ancestors[i]);
 	/*
 	 * If WD waits for a parent's check but no longer seems down, evaluate it again. It requests
 	 * no such check, so no result would end the wait.

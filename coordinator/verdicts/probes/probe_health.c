@@ -87,6 +87,7 @@ static void gather_monitor_facts(struct watched_monitor *wd)
 	unreachable_update(wd, wd->v->session_at_ms);
 	proofs_save(wd, wd->v->session_at_ms);
 	unproven_gather(wd);
+	parents_review_block(wd);
 	watch_stances(wd->w, wd->v->session_at_ms, stance, &tally);
 	wd->margin = tolerance_margin(&wd->w->rule.quorum, &tally);
 	wd->lacks_quorum =
