@@ -136,6 +136,8 @@ static enum cause classify_cause(const struct subject_state *s)
 
 	if (o->in_maintenance && !s->view) /* maintenance uses no error budget */
 		return CAUSE_NONE;
+	if (s->view && s->view->kind == ALERT_DOWN && s->view->doc.reason.unconfirmed)
+		return CAUSE_NONE; /* nor does the excused report of a job */
 	if (outage_is_handled(o))
 		return CAUSE_HANDLED;
 	if (!s->view) /* the alert is about to open, or the outage is about to end */

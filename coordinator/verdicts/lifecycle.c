@@ -376,6 +376,8 @@ static void restore_alert(void *arg, const struct alert *alert)
 		watch_restore_down(wd->w, clock_from_wall_ms(alert->started_wall_ms));
 	if (wd->w->down)
 		alerts_record_outage(v->c->alerts, &subject, true);
+	if (kind == ALERT_DOWN && wd->w->rule.witnessed)
+		wd->is_excused = alert->reason.unconfirmed;
 	if (kind == ALERT_DOWN)
 		watch_notes(wd->w)->timing.worsening.is_ban = alert->reason.blocked;
 	if (kind == ALERT_FAILURES)

@@ -111,6 +111,8 @@ static enum ledger_state current_ledger_state(const struct watched_monitor *wd)
 
 	if (maintenance_now_excuses_failures(wd))
 		return LEDGER_MAINTENANCE;
+	if (wd->is_excused) /* nobody knows whether the job works */
+		return LEDGER_UNDETERMINED;
 	if ((state == LEDGER_NOT_WATCHED || state == LEDGER_UNDETERMINED) &&
 		outage_of(wd->w, wd->v->started_at_ms, clock_now_ms()).phase >= OUTAGE_DOWN)
 		return LEDGER_DOWN_UNSEEN;
@@ -191,10 +193,12 @@ void ledger_record_state(struct watched_monitor *wd, int64_t now_ms)
 		return;
 	}
 	/*
-	 * When a maintenance window ends, forbid later states to be backdated into it. Until then,
-	 * an outage that began before the window may still overwrite the maintenance row.
+	 * When a maintenance window or the excuse of a job ends, forbid later states to be
+	 * backdated into it. Until then, an outage that began before the window may still overwrite
+	 * the maintenance row.
 	 */
-	if (wd->written == LEDGER_MAINTENANCE && !wd->maintained)
+	if ((wd->written == LEDGER_MAINTENANCE && !wd->maintained) ||
+		(wd->written == LEDGER_UNDETERMINED && wd->w->rule.witnessed))
 		wd->written_from_s = wall_s();
 	write_span(wd->v, &wd->id, state, span_start_s(wd, state, changed), alert_case);
 	/*

@@ -12,6 +12,8 @@ void job_alert_update(
 
 	if (!wd)
 		return;
+	if (wd->is_excused != is_excused) /* for the ledger */
+		verdicts_evaluate(wd);
 	wd->is_excused = is_excused;
 	if (!case_id || wd->w->n_voters == 0 || wd->w->voter[0].scheduled.verdict != VERDICT_DOWN)
 		return;
