@@ -13,12 +13,16 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/minmax.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <uthash.h>
 
 #define JITTER_PER_MILLE 20
+/* A vote is fresh for only 5 s longer than the interval and the timeout, and its report needs some
+ * of that time. */
+#define JITTER_MAX_MS 1200
 
 /* An order for the same rounds within this time repeats one whose reply was lost. */
 #define BURST_REPEAT_MS 60000
@@ -80,7 +84,7 @@ int64_t cadence_next(const struct cadence *c, int64_t now_ms)
 
 int64_t cadence_jitter(const struct cadence *c, uint64_t random)
 {
-	int64_t most = c->interval_ms * JITTER_PER_MILLE / 1000;
+	int64_t most = min_i64(c->interval_ms * JITTER_PER_MILLE / 1000, JITTER_MAX_MS);
 	return (int64_t)(random % (uint64_t)(most + 1));
 }
 

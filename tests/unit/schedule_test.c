@@ -7,10 +7,12 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/core/watch.h"
 #include "probe/engine/schedule.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "quorate/limits.h"
 #include "tests/unit/virtual_time.h"
 
 #include <stdio.h>
@@ -76,6 +78,30 @@ static void jitter_is_bounded_and_does_not_accumulate(void **state)
 	}
 	c.interval_ms = 10;
 	assert_int_equal(cadence_jitter(&c, 12345), 0);
+}
+
+/* In the worst case, a check starts on time and ends at once, and the next one starts late and
+ * takes its whole timeout. Its report then needs time too. */
+static void a_vote_is_fresh_until_the_next_one_arrives(void **state)
+{
+	(void)state;
+	const int64_t report_ms = 3000, timeouts_ms[] = {TIMEOUT_MIN_MS, 10000, TIMEOUT_MAX_MS};
+	for (int64_t ms = INTERVAL_MIN_MS; ms <= INTERVAL_MAX_MS; ms += 1000) {
+		const struct cadence c = {.interval_ms = ms};
+		int64_t jitter_ms = 0;
+		/* The jitter grows with the random number, until it wraps around. */
+		for (int64_t step = INT64_C(1) << 30; step > 0; step /= 2)
+			if (cadence_jitter(&c, (uint64_t)(jitter_ms + step)) == jitter_ms + step)
+				jitter_ms += step;
+		assert_true(jitter_ms > 0);
+		for (size_t i = 0; i < ARRAY_LEN(timeouts_ms); i++) {
+			const struct watch_rule rule = {
+				.interval_ms = ms, .timeout_ms = timeouts_ms[i]};
+			assert_in_range(
+				cadence_next(&c, 0) + jitter_ms + timeouts_ms[i] + report_ms, 0,
+				watch_fresh_ms(&rule));
+		}
+	}
 }
 
 /* ---- orders */
@@ -432,6 +458,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_next_start_is_computed_from_the_anchor),
 		cmocka_unit_test(jitter_is_bounded_and_does_not_accumulate),
+		cmocka_unit_test(a_vote_is_fresh_until_the_next_one_arrives),
 		TEST(starts_keep_their_phase),
 		TEST(what_is_not_known_is_not_checked),
 		TEST(a_newer_assignment_sets_the_phase_anew),
