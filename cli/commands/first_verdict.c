@@ -68,8 +68,9 @@ static void print_verdict(struct cli *cli, const json_t *explanation, const char
 /* The most important notice about the redirects that were followed, or NULL. */
 static const char *followed_notice(const json_t *explanation)
 {
-	return value_text(explanation, "foreign_redirect.words",
-		value_text(explanation, "insecure_redirect.words", NULL));
+	return value_text(explanation, "left_address.words",
+		value_text(explanation, "foreign_redirect.words",
+			value_text(explanation, "insecure_redirect.words", NULL)));
 }
 
 static void note_redirect(struct cli *cli, const json_t *explanation)

@@ -455,7 +455,7 @@ static const struct shown explanation_shown[] = {{.name = "monitor"}, {.name = "
 	{.name = "without_news"}, {.name = "confirmation"}, {.name = "alerts"},
 	{.name = "closed_by_hand"}, {.name = "shared_places", .make = shared_places},
 	{.name = "tolerance_left"}, {.name = "unfollowed_redirect"}, {.name = "foreign_redirect"},
-	{.name = "insecure_redirect"}, {.name = "regions"},
+	{.name = "insecure_redirect"}, {.name = "left_address"}, {.name = "regions"},
 	{.name = "changes", .make = own_changes}, {.name = "sentence", .make = sentence}, {0}};
 
 json_t *audience_explanation(const json_t *explanation)

@@ -4,6 +4,7 @@
 #include "coordinator/core/quorum.h"
 #include "proto/base/member.h"
 #include "proto/monitor/domain.h"
+#include "proto/monitor/redirects.h"
 
 #include <string.h>
 #include <strings.h>
@@ -98,6 +99,24 @@ static json_t *insecure(const struct monitor *m UNUSED, const json_t *finding)
 	return NULL;
 }
 
+static json_t *left_address(const struct monitor *m, const json_t *finding)
+{
+	const json_t *hops = json_object_get(finding, "hops"),
+		     *last = json_array_get(hops, json_array_size(hops) - 1);
+	const char *option = m->request->connect_to ? "connect_to" : "addresses";
+	char host[URL_HOST_SIZE];
+
+	if (!redirects_left_address(m, member_text(json_array_get(hops, 0), "address"),
+		    member_text(last, "url"), member_text(last, "address")))
+		return NULL;
+	url_host(member_text(last, "url"), host);
+	return json_pack("{s:s, s:s, s:o}", "host", host, "option", option, "words",
+		json_sprintf(
+			"request.%s applies only to the redirect, and the page of %s comes from another address; "
+			"to check that page with the option, make the final URL the target",
+			option, host));
+}
+
 /* Sets the member NAME of OUT to the first notice that FIND returns for a finding that counts. */
 static void add_first(json_t *out, const char *name, const struct monitor *m,
 	const json_t *findings, json_t *(*find)(const struct monitor *m, const json_t *finding))
@@ -118,6 +137,7 @@ static void add_first(json_t *out, const char *name, const struct monitor *m,
 
 void redirect_notice_add(json_t *out, const struct monitor *m, const json_t *findings)
 {
+	add_first(out, "left_address", m, findings, left_address);
 	if (m->type != CHECK_HTTP)
 		return;
 	if (m->expect->follow > 0) {

@@ -4,7 +4,9 @@
 #include "probe/engine/parts.h"
 #include "probe/net/net.h"
 #include "proto/base/mem.h"
+#include "proto/base/url.h"
 #include "proto/base/utf8.h"
+#include "proto/monitor/redirects.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +21,7 @@ struct group {
 };
 
 struct merge {
+	const struct monitor *monitor;
 	const struct addresses *checked;
 	struct family_finding *finding;
 	struct group working, failed, unchecked;
@@ -87,15 +90,43 @@ static int worst_working(const struct merge *g, struct result *const *part)
 
 /* ---- the sentence */
 
+/* The URL at which a redirect has made R leave its address; NULL: none has. */
+static const char *left_for(const struct merge *g, const struct result *r)
+{
+	const struct hop *first = r->hops.item,
+			 *last = r->hops.n > 1 ? first + r->hops.n - 1 : NULL;
+	return last != NULL && redirects_left_address(
+				       g->monitor, first->address, last->url, r->address)
+		       ? last->url
+		       : NULL;
+}
+
+/* "; a redirect leaves 2 of them for www.example.com" */
+static void describe_redirects(const struct merge *g, struct result *const *part, char **text)
+{
+	char host[URL_HOST_SIZE];
+	int n = 0;
+	for (int i = 0; i < g->checked->n; i++)
+		if (left_for(g, part[i]) != NULL && n++ == 0)
+			url_host(left_for(g, part[i]), host);
+	if (n > 0)
+		mem_append(text, "; a redirect leaves %d of them for %.60s", n, host);
+}
+
 /* "192.0.2.12 fails (status 503), as does 192.0.2.13; " */
 static char *describe_failures(const struct merge *g, struct result *const *part)
 {
 	const struct group *failed = &g->failed;
-	const char *whole = part_text(part[failed->index[0]]);
+	const struct result *r = part[failed->index[0]];
+	/* The server that has only redirected must not be blamed. */
+	char *whole = left_for(g, r) != NULL
+			      ? mem_printf("after a redirect to %s: %s", r->address, part_text(r))
+			      : mem_strdup(part_text(r));
 	char *cause = utf8_clean(whole, strlen(whole), CAUSE_MAX_SIZE);
 	char *text = mem_printf("%s fails (%s%s)", g->finding[failed->index[0]].address, cause,
 		strlen(whole) > CAUSE_MAX_SIZE ? "…" : "");
 	free(cause);
+	free(whole);
 	for (int i = 1; i < failed->n && i < NAMED_MAX; i++) {
 		const char *before = i > 1 ? "" : failed->n > 2 ? "as do " : "as does ";
 		mem_append(&text, ", %s%s", before, g->finding[failed->index[i]].address);
@@ -120,6 +151,7 @@ static char *describe(const struct merge *g, struct result *const *part, int sho
 		mem_append(&text, ", %d must", g->needed);
 	if (g->checked->left_out > 0)
 		mem_append(&text, " (%d more not checked)", g->checked->left_out);
+	describe_redirects(g, part, &text);
 	if (r->verdict == VERDICT_WARNING || r->verdict == VERDICT_NONE)
 		mem_append(&text, "; %s: %s", g->finding[shown].address, part_text(r));
 	char *cut = utf8_clean(text, strlen(text), RESULT_DETAIL_MAX_BYTES);
@@ -144,7 +176,8 @@ void address_merge(
 {
 	int64_t needed = m->expect->working_addresses;
 	bool both = m->request->family == FAMILY_BOTH;
-	struct merge g = {.checked = checked,
+	struct merge g = {.monitor = m,
+		.checked = checked,
 		.finding = mem_array((size_t)checked->n, sizeof(*g.finding)),
 		.needed = needed > checked->n ? checked->n
 			  : needed < 1        ? 1

@@ -7,6 +7,7 @@
 #include "probe/engine/dual_stack.h"
 #include "probe/engine/pinned.h"
 #include "probe/engine/same.h"
+#include "probe/net/net.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/monitor/monitor.h"
@@ -89,6 +90,17 @@ void engine_leave_parts(struct run *run)
 static const struct sockaddr *check_pinned_address(const struct check *check)
 {
 	return ((const struct run *)check)->address;
+}
+
+void check_keep_pinned(const struct check *check, struct addresses *found)
+{
+	const struct sockaddr *address = check_pinned_address(check);
+	for (int i = 0; address != NULL && i < found->n; i++) {
+		if (net_same_host(address, (const struct sockaddr *)&found->item[i])) {
+			found->item[0] = found->item[i];
+			found->n = 1;
+		}
+	}
 }
 
 bool check_pinned(const struct check *check, const char *host, struct addresses *found)

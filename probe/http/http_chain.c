@@ -10,6 +10,7 @@
 #include "proto/base/utf8.h"
 #include "proto/monitor/credential_hosts.h"
 #include "proto/monitor/monitor.h"
+#include "proto/monitor/redirects.h"
 #include "probe/http/http_challenge.h"
 #include "probe/http/http_identity.h"
 #include "probe/engine/revocation.h"
@@ -379,7 +380,7 @@ static void start_hop(struct http_chain *chain)
 		.authorization = target ? chain->bearer : NULL,
 		.headers = asked->headers,
 		.own_headers = own,
-		.own_host = http_url_same_host(chain->target_url, chain->url),
+		.connect_port = redirects_connect_port(chain->check->monitor, chain->url),
 		.logs_in = target,
 		.shows_certificate = target,
 		.other_origin = !http_url_same_host(asked->url, chain->url),

@@ -259,6 +259,7 @@ OBJECT(trial) = {
 		"long_interval: a result is worse than the state, and the interval is above a minute."},
 	{"unfollowed_redirect?", "unfollowed_redirect", "As in the explanation of a monitor."},
 	{"foreign_redirect?", "foreign_redirect", "As in the explanation of a monitor."},
+	{"left_address?", "left_address", "As in the explanation of a monitor."},
 	{"insecure_redirect?", "insecure_redirect", "As in the explanation of a monitor."},
 	END};
 OBJECT(overview_monitor) = {

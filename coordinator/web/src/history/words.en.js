@@ -86,6 +86,8 @@ export default {
     'The target redirects (status {status}), and the page behind the redirect is not checked. To check it, set “Follow redirects” (expect.follow).',
   redirect_foreign:
     'The target redirects to another site, so a page of {host} is checked instead. If that is intended, list the hosts that redirects may lead to in “Redirects to other hosts” (expect.foreign_hosts).',
+  redirect_left:
+    'The chosen address (request.{option}) applies only to the redirect, and the page of {host} comes from another address. To check that page at the chosen address, make the final URL the target.',
   redirect_insecure:
     'The target redirects from https to plain http at {host}, where others can read and change the traffic. To count that as an outage, turn off “Allow https to http” (expect.allow_downgrade).',
   probe_refuses: 'The check cannot run in {regions}: {why}',

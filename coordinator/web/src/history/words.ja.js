@@ -85,6 +85,8 @@ export default {
     '対象はリダイレクトを返しています（ステータス {status}）。リダイレクト先のページはチェックされていません。チェックするには「リダイレクトの追跡」（expect.follow）を設定してください。',
   redirect_foreign:
     '対象は別のサイトにリダイレクトするため、代わりに {host} のページをチェックしています。意図どおりであれば、「ほかのホストへのリダイレクト」（expect.foreign_hosts）にリダイレクト先のホストを列挙してください。',
+  redirect_left:
+    '指定したアドレス（request.{option}）が使われるのはリダイレクトまでで、{host} のページは別のアドレスから取得しています。そのページを指定したアドレスでチェックするには、最終的な URL を対象にしてください。',
   redirect_insecure:
     '対象は https から暗号化されていない http（{host}）にリダイレクトするため、第三者が通信を盗聴・改ざんできます。障害として扱うには、「https から http を許可」（expect.allow_downgrade）をオフにしてください。',
   probe_refuses: '{regions} ではチェックを実行できません：{why}',

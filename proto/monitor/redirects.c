@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MIT
+#include "proto/monitor/redirects.h"
+
+#include "proto/base/url.h"
+
+#include <string.h>
+
+#define HTTP_PORT  80
+#define HTTPS_PORT 443
+
+static bool have_same_host(const char *a, const char *b)
+{
+	char host_a[URL_HOST_SIZE], host_b[URL_HOST_SIZE];
+
+	url_host(a, host_a);
+	url_host(b, host_b);
+	return strcmp(host_a, host_b) == 0;
+}
+
+static int port_of(const char *text)
+{
+	const struct url url = url_split(text);
+
+	return url_port(&url, 0);
+}
+
+int redirects_connect_port(const struct monitor *m, const char *url)
+{
+	const char *connect_to = m->request->connect_to;
+
+	if (connect_to == NULL || !have_same_host(m->target, url))
+		return 0;
+	int chosen = port_of(connect_to), own = port_of(m->target), wanted = port_of(url);
+	if (url_is_https(m->target) == url_is_https(url))
+		return own == wanted ? chosen : 0;
+	bool is_upgrade = url_is_https(url) && own == HTTP_PORT && wanted == HTTPS_PORT;
+	return is_upgrade && chosen == HTTP_PORT ? HTTPS_PORT : 0;
+}
+
+bool redirects_left_address(const struct monitor *m, const char *first_address,
+	const char *last_url, const char *last_address)
+{
+	if (m->request->connect_to == NULL && m->request->addresses != ADDRESSES_ALL)
+		return false;
+	return first_address != NULL && last_url != NULL && last_address != NULL &&
+	       !have_same_host(first_address, last_address) &&
+	       redirects_connect_port(m, last_url) == 0;
+}
