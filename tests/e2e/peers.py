@@ -562,6 +562,14 @@ class Relay:
             self._drop(s)
         self.is_cut = False
 
+    def reset_clients(self) -> list[socket.socket]:
+        """Only the clients learn that their connections have ended. Returns the server's, which stay open while they are referenced."""
+        pairs, self.pairs = self.pairs, {}
+        for end in pairs:
+            if end not in self.far_ends:
+                end.close()
+        return [end for end in pairs if end in self.far_ends]
+
     def close(self):
         self.closed = True
         self.listener.close()

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from lab import ROOT, Child, Coordinator, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
-from peers import Site, certificates
+from peers import Relay, Site, certificates
 from postgresql import CurrentPostgresql, Postgresql
 from test_postgresql import coordinator_on, run_store_tests
 
@@ -143,6 +143,77 @@ def test_postgresql_pgbouncer(lab):
         check("set pool_mode = session" in refusal(coordinator), f"the reason of {coordinator.name}")
     equal(server.ask("SELECT nspname FROM pg_namespace WHERE nspname = 'quorate'"), [], "what they have made")
     watch_a_site(lab, behind("session", "pool_mode = session").start(60))
+
+
+# The settings of PgBouncer that change what a session keeps, how it is named, or how long it lasts.
+POOL_SETTINGS = {
+    "usual": "",
+    "no_reset": "server_reset_query =",
+    "light_reset": "server_reset_query = DEALLOCATE ALL",
+    "settings_reset": "server_reset_query = RESET ALL",
+    "always_reset": "server_reset_query_always = 1",
+    "host_in_name": "application_name_add_host = 1",
+    "no_name": "ignore_startup_parameters = application_name",
+    "short_lived": "server_lifetime = 1\nserver_idle_timeout = 1\nclient_idle_timeout = 2\nserver_fast_close = 1",
+    "all_at_once": "server_reset_query =\napplication_name_add_host = 1\nserver_round_robin = 1\nmin_pool_size = 3",
+}
+
+
+def survive_pool(lab: Lab, server: Postgresql, name: str, pool: str) -> None:
+    relay = Relay(lab, int(re.findall(r":(\d+)/", pool)[0]))
+    c = lab.coordinator(name=name, store=f"postgresql://quorate@127.0.0.1:{relay.port}/{name}", store_password_file=server.password_file)
+    locks = f"SELECT pid FROM pg_locks JOIN pg_database d ON d.oid = database WHERE locktype = 'advisory' AND datname = '{name}'"
+
+    def writes(when: str) -> None:
+        wait_for(lambda: not c.alive() or c.api.call("POST", "/api/v1/regions", {"name": when}).status in (201, 409), f"{name}: {when}", 60)
+        check(c.alive(), f"{name}: {when}: {c.text()[-500:]}")
+
+    def other_program() -> subprocess.Popen[str]:
+        psql = subprocess.Popen([*server.inside, server.programs + "psql", "-XqAt", pool], env={**os.environ, "PGPASSWORD": server.password},
+                                text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        lab.closers.append(psql.kill)
+        print("SHOW default_transaction_read_only;", file=psql.stdin, flush=True)
+        return psql
+
+    c.start(60)
+    writes("started")
+    c.stop()
+    wait_for(lambda: not server.ask(locks), f"{name}: no lock after a clean stop")
+    equal({other_program().communicate()[0] for _ in range(3)}, {"off\n"}, f"{name}: the sessions of other programs")
+    c.start(60)
+    writes("restarted")
+    unnoticed = relay.reset_clients()
+    writes("cut-unnoticed")
+    for connection in unnoticed:
+        connection.close()
+    c.freeze()  # so that the other programs get its sessions
+    relay.heal()
+    for psql in [other_program() for _ in range(10)]:
+        psql.stdout.readline()
+    c.thaw()
+    writes("cut-noticed")
+    check("store.lock_taken" not in c.text(), f"{name}: nothing waited for a silent session")
+    if name != "short_lived":  # there, an idle coordinator loses its lock, and the second one replaces it
+        second = lab.coordinator(name="second-" + name, store=pool, store_password_file=server.password_file)
+        check("another coordinator is using this database" in refusal(second), f"{name}: a second coordinator")
+        writes("beside-another")
+
+
+@needs("netns", "root", "servers", "pgbouncer", "slow", seconds=45)
+def test_postgresql_pgbouncer_settings(lab: Lab) -> None:
+    """With each setting of PgBouncer for sessions, a coordinator restarts at once, survives a cut, and stays alone; or its start names the setting."""
+    server = Postgresql(lab).start()
+    server.ask("ALTER SYSTEM SET max_connections = 300")
+    server.stop()
+    server.start()
+    for name in POOL_SETTINGS:
+        server.ask(f"CREATE DATABASE {name}")
+    pools = {name: start_pgbouncer(lab, server, "pool-" + name, "pool_mode = session\n" + settings) + name for name, settings in POOL_SETTINGS.items()}
+    with ThreadPoolExecutor(len(POOL_SETTINGS)) as threads:
+        list(threads.map(lambda name: survive_pool(lab, server, name, pools[name]), POOL_SETTINGS))
+    strict = start_pgbouncer(lab, server, "strict", "pool_mode = session\ndisable_pqexec = 1") + "postgres"
+    text = refusal(lab.coordinator(name="strict", store=strict, store_password_file=server.password_file))
+    check("disable_pqexec" in text, text)
 
 
 def as_a_managed_service(lab, kind):

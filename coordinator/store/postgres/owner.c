@@ -47,21 +47,30 @@ static void read_holder(void *holder, const PGresult *row)
 	snprintf(h->name, sizeof(h->name), "%s", name ? name : "a session that is not known");
 }
 
-/* Tries to take the lock. If an earlier session of this run has it, that one is ended: nobody waits
- * for its responses any more. */
+/* The holder A is an earlier session of this run, or one that a pool has passed on to another
+ * program without resetting it. */
+#define IS_LEFT_OVER                                                                               \
+	"(a.application_name = $1 OR $3::int = 1 AND a.usename = session_user AND "                \
+	"a.application_name NOT LIKE 'quorate-coordinator %')"
+
+/* Tries to take the lock. If a leftover session has it, that one is ended: no coordinator waits for
+ * its responses any more. */
 static int try_lock(struct postgres_store *s, struct holder *out, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
-	char *mine = mem_printf("quorate-coordinator %.8s %s", s->place.boot, session->part);
-	const struct sql_value args[] = {sql_text(mine), sql_int(s->node ? OWN_LOCK + s->node : 0)};
+
+	if (pg_open(session, why) == -1)
+		return -1;
+	char *mine = pg_name(session);
+	const struct sql_value args[] = {sql_text(mine), sql_int(s->node ? OWN_LOCK + s->node : 0),
+		sql_int(session->is_pooled)};
 	enum pg_end end = pg_query(session,
 		"WITH mine AS MATERIALIZED "
 		"(SELECT pg_try_advisory_lock(" LOCK_CLASS ", $2::int) AS free) "
 		"SELECT free, "
 		"format('%s from %s', a.application_name, "
-		"coalesce(host(a.client_addr), 'the database server itself')), "
-		"a.application_name = $1, "
-		"CASE WHEN NOT free AND a.application_name = $1 "
+		"coalesce(host(a.client_addr), 'the database server itself')), " IS_LEFT_OVER
+		", CASE WHEN NOT free AND " IS_LEFT_OVER " "
 		"THEN pg_terminate_backend(a.pid) END "
 		"FROM mine "
 		"LEFT JOIN (SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND granted "

@@ -42,6 +42,7 @@ struct pg_session {
 	int64_t patience_ms; /* 0: PATIENCE_MS */
 	PGconn *conn;        /* NULL: there is none */
 	int64_t connection;  /* the number of conn, from 1 */
+	bool is_pooled;      /* a connection pool is between conn and the server */
 	bool begun;          /* whether the result of a pipeline's BEGIN was read */
 	bool prepared;       /* whether the connection knows the statements of state.c */
 	bool not_replicated; /* the server gave up waiting for its standby during a commit */
@@ -50,6 +51,8 @@ struct pg_session {
 
 /* Loads PostgreSQL's library; to be called before anything else. */
 MUST_CHECK int pg_load(char why[WHY_SIZE]);
+/* The application_name of S; the caller frees it. */
+char *pg_name(const struct pg_session *s);
 /* Opens the session unless it is open. */
 MUST_CHECK int pg_open(struct pg_session *s, char why[WHY_SIZE]);
 /* Opens S. -1 and WHY: that failed, or a pool between S and the server shares sessions between its

@@ -84,8 +84,7 @@ static enum pg_end read_batch_results(
 static enum pg_end reconnect_writers(struct postgres_store *s, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
-	char *name = mem_printf(
-		"quorate-coordinator %.8s %s", s->place.boot, s->writer[QUEUE_RESULTS].part);
+	char *name = pg_name(&s->writer[QUEUE_RESULTS]);
 	const struct sql_value args[] = {sql_text(name)};
 
 	(void)!pg_query(session,
