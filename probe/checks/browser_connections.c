@@ -156,7 +156,8 @@ struct browser_refusal browser_connections_explain(
 			c->reason == REASON_INTERNAL_POLICY
 				? "refused by the probe's address policy"
 				: reason_text_en(c->reason)};
-	enum reason reason = c->connect->query != NULL ? REASON_DNS_TIMEOUT : REASON_TCP_TIMEOUT;
+	enum reason reason = c->connect->query != NULL ? resolver_expired(c->connect->query)
+						       : REASON_TCP_TIMEOUT;
 	return (struct browser_refusal){reason, reason_text_en(reason), reason_text_en(reason)};
 }
 

@@ -91,7 +91,7 @@ enum reason connect_expired(struct connect *c)
 {
 	if (c->query != NULL) {
 		c->check->result.phases.resolve_us = clock_now_us() - c->check->started_at_us;
-		return REASON_DNS_TIMEOUT;
+		return resolver_expired(c->query);
 	}
 	connector_expire(&c->connector);
 	on_done(c, -1); /* its message has more details than that of the engine */

@@ -221,7 +221,7 @@ static enum reason program_expired(struct check *check)
 {
 	struct program_check *p = check->state;
 	if (p->query != NULL)
-		return REASON_DNS_TIMEOUT;
+		return resolver_expired(p->query);
 	if (p->run.began_at_us == 0) {
 		check_end(check, REASON_INTERNAL_OVERLOAD, "too many other programs were running");
 		return REASON_INTERNAL_OVERLOAD;

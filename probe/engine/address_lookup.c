@@ -129,7 +129,7 @@ static void lookup_stop(struct check *check)
 static enum reason lookup_expired(struct check *check)
 {
 	check->result.phases.resolve_us = clock_now_us() - check->started_at_us;
-	return REASON_DNS_TIMEOUT;
+	return resolver_expired(((const struct lookup *)check->state)->query);
 }
 
 const struct check_type address_lookup_type = {

@@ -41,7 +41,9 @@ static int rank_of(enum reason reason)
 		return 0;
 	if (reason == REASON_INTERNAL_PERMISSION || reason == REASON_INTERNAL_SOURCE)
 		return 1;
-	return reason_class(reason) == REASON_CLASS_INTERNAL ? 3 : 2;
+	if (reason == REASON_DNS_TIMEOUT) /* another server's response says more than silence */
+		return 2;
+	return reason_class(reason) == REASON_CLASS_INTERNAL ? 4 : 3;
 }
 
 static void record_failure(struct race_attempt *a, enum reason reason, char *detail)
@@ -298,7 +300,7 @@ enum reason race_expire(struct race *race)
 {
 	if (race->lookup != NULL) {
 		end_lookup(race);
-		return REASON_DNS_TIMEOUT;
+		return resolver_expired(race->lookup);
 	}
 	for (int i = 0; i < race->started; i++)
 		give_up(race->attempt[i]);

@@ -560,6 +560,14 @@ void resolver_limit(struct resolver_query *query)
 	query->give_up_at_ms = clock_now_ms() + LIMITED_MS;
 }
 
+enum reason resolver_expired(const struct resolver_query *query)
+{
+	if (query == NULL)
+		return REASON_DNS_TIMEOUT;
+	const struct question *q = is_open(&query->v4) ? &query->v4 : &query->v6;
+	return q->first_reason != REASON_OK ? q->first_reason : REASON_DNS_TIMEOUT;
+}
+
 void resolver_cancel(struct resolver_query *query)
 {
 	if (query != NULL)

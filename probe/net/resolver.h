@@ -54,6 +54,9 @@ struct resolver_query *resolver_find_all(struct resolver *resolver, const char *
 	enum address_family family, int64_t timeout_ms, resolver_fn done, void *arg);
 /* For callers without a deadline: QUERY ends with dns.timeout after about ten seconds. */
 void resolver_limit(struct resolver_query *query);
+/* Why QUERY has found nothing by its caller's deadline: the error of a name server that has
+ * responded, or else dns.timeout. QUERY may be NULL. */
+enum reason resolver_expired(const struct resolver_query *query);
 void resolver_cancel(struct resolver_query *query); /* NULL is allowed */
 
 #endif

@@ -33,13 +33,17 @@ struct resolver_guard {
 	bool running, tested, flushing;
 };
 
-const char *resolver_guard_fault(const struct control_outcome *outcome, const struct result *r)
+const char *resolver_guard_fault(
+	const struct control_outcome *outcome, const struct result *r, int64_t timeout_ms)
 {
+	/* A look-up that reaches the deadline has the error of any server that has responded. */
+	bool has_expired = r->reason == REASON_DNS_TIMEOUT || r->duration_ms >= timeout_ms;
+
 	switch (outcome->reason) {
 	case REASON_OK:
 		/* For example, the first name server is silent, and the check ended before the
 		 * failover. */
-		return r->reason == REASON_DNS_TIMEOUT && outcome->took_ms > r->duration_ms
+		return has_expired && outcome->took_ms > r->duration_ms
 			       ? "the probe's own resolver responds more slowly than the check's "
 				 "timeout"
 			       : NULL;
@@ -60,7 +64,8 @@ const char *resolver_guard_fault(const struct control_outcome *outcome, const st
 static bool is_recovering(const struct resolver_guard *g, const struct monitor *m,
 	const struct result *r, int64_t ended_at_ms)
 {
-	if (g->failure.outcome.reason == REASON_OK || !resolver_guard_fault(&g->failure.outcome, r))
+	if (g->failure.outcome.reason == REASON_OK ||
+		!resolver_guard_fault(&g->failure.outcome, r, m->timeout_ms))
 		return false;
 	int64_t recovery_ms = g->failure.last_ms - g->failure.first_ms + RECOVERY_MIN_MS;
 	/* No query is sent while look-ups succeed, so the one that worked may be much later. */
@@ -74,8 +79,9 @@ static bool is_recovering(const struct resolver_guard *g, const struct monitor *
 static void release_cb(void *arg, struct job *job, struct result *take, int64_t ended_at_ms)
 {
 	struct resolver_guard *g = arg;
-	const char *fault =
-		g->tested && !g->flushing ? resolver_guard_fault(&g->last, take) : UNTESTED;
+	const char *fault = g->tested && !g->flushing
+				    ? resolver_guard_fault(&g->last, take, job->monitor->timeout_ms)
+				    : UNTESTED;
 	if (fault == NULL && is_recovering(g, job->monitor, take, ended_at_ms))
 		fault = RECOVERING;
 	g->judged(g->arg, job, take, ended_at_ms, fault);

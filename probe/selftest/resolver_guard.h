@@ -34,6 +34,7 @@ void resolver_guard_flush(struct resolver_guard *g);
 
 /* The rule: why R, a failed look-up, is no vote after the control query had OUTCOME; NULL: it
  * counts. */
-const char *resolver_guard_fault(const struct control_outcome *outcome, const struct result *r);
+const char *resolver_guard_fault(
+	const struct control_outcome *outcome, const struct result *r, int64_t timeout_ms);
 
 #endif

@@ -2,6 +2,7 @@
 """dns checks of real name servers: nsd with a signed zone, unbound that validates and caches it; and names that lead elsewhere."""
 import json
 import os
+import socket
 import subprocess
 from types import SimpleNamespace
 
@@ -324,6 +325,18 @@ def test_dns_next_name_server(lab: Lab) -> None:
         checks = Checks(lab, allow=["127.0.0.0/8"], name_servers=[s.address for s in servers])
         r, = checks.result("dns", "shop.example", *options, status=status)
         equal(r["reason"], reason, f"{[s.name for s in servers]} with {options}: {r}")
+    # A response outranks the silence of the next server, in every type of check.
+    failing = Unbound(lab, "failing")
+    write(failing.records_file, 'local-zone: "shop.example." always_refuse\n')
+    failing.run()
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as silent:
+        silent.bind(("127.0.0.1", 0))
+        checks = Checks(lab, allow=["127.0.0.0/8"], name_servers=[failing.address, f"127.0.0.1:{silent.getsockname()[1]}"])
+        for words in (("dns", "shop.example"), ("tcp", "shop.example:80"), ("http", "http://shop.example/"), ("udp", "shop.example:7", "--send", "a"),
+                      ("http", "http://shop.example/", "--addresses", "all")):
+            r, = checks.result(*words, "--timeout", "700ms", status=2)
+            equal(r["reason"], "dns.refused", f"{words}: {r}")
+            check(r["duration_ms"] >= 700, f"{words} has waited for the second server: {r}")
 
 
 @needs(seconds=3)

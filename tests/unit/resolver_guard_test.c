@@ -29,9 +29,12 @@ static void the_rule(void **state UNUSED)
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct control_outcome outcome = {cases[i].control, cases[i].control_ms};
 		struct result r = {.reason = (int)cases[i].check, .duration_ms = 1000};
-		if ((resolver_guard_fault(&outcome, &r) == NULL) != cases[i].votes)
+		if ((resolver_guard_fault(&outcome, &r, 10000) == NULL) != cases[i].votes)
 			fail_msg("case %zu", i);
 	}
+	/* One server has failed, and the check has ended before the response of the next. */
+	assert_non_null(resolver_guard_fault(&(struct control_outcome){REASON_OK, 1001},
+		&(struct result){.reason = REASON_DNS_SERVFAIL, .duration_ms = 1000}, 1000));
 }
 
 struct stage {
