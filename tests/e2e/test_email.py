@@ -26,7 +26,7 @@ class MailServer:
         servers = Servers(lab)
         self.mechanisms, self.introspection = mechanisms, introspection
         self.ca, self.folder = servers.ca, servers.folder("postfix")
-        self.ports = {"starttls": free_port(), "tls": free_port()}
+        self.ports = {"starttls": free_port(), "tls": free_port(), "plain": free_port()}
         etc = lab.file("etc")
         for number, name in ((9011, "postfix"), (9012, "postdrop")):
             for file, line in (("passwd", f"{name}:x:{number}:{number}::/nonexistent:/usr/sbin/nologin\n"), ("group", f"{name}:x:{number}:\n")):
@@ -52,6 +52,7 @@ class MailServer:
             f"service auth {{\n  unix_listener {self.folder}/auth {{\n    mode = 0666\n  }}\n}}\n"
             f"service imap-login {{\n  inet_listener imap {{\n    port = {(port := free_port())}\n  }}\n  inet_listener imaps {{\n    port = 0\n  }}\n}}\n"))
         write(os.path.join(self.folder, "users"), f"quorate:{{PLAIN}}{PASSWORD}\n")
+        self.ports["imap"] = port
         servers.start("dovecot", port, "/usr/sbin/dovecot", "-F", "-c", conf)
 
     def configure(self, servers: Servers) -> None:
@@ -70,6 +71,7 @@ class MailServer:
                     ("virtual", "unix", "-", "-", "virtual"), ("anvil", "unix", "-", "1", "anvil"), ("postlog", "unix-dgram", "n", "1", "postlogd"),
                     ("tlsmgr", "unix", "-", "1", "tlsmgr"), ("proxymap", "unix", "-", "-", "proxymap"))
         lines = [f"127.0.0.1:{self.ports['starttls']} inet n - n - - smtpd",
+                 f"127.0.0.1:{self.ports['plain']} inet n - n - - smtpd -o smtpd_tls_security_level=none",
                  f"127.0.0.1:{self.ports['tls']} inet n - n - - smtpd -o smtpd_tls_wrappermode=yes"]
         lines += [f"{name} {kind} {private} {'n' if name == 'virtual' else '-'} n - {most} {program}" for name, kind, private, most, program in services]
         write(os.path.join(self.folder, "conf/master.cf"), "\n".join(lines) + "\n")
@@ -167,12 +169,16 @@ def test_email(lab: Lab) -> None:
 
 @needs("netns", "root", "servers", seconds=40)
 def test_email_refusals(lab: Lab) -> None:
-    """`quorate channel test` says what is wrong: the password, the certificate, or that a port does not speak TLS."""
+    """`quorate channel test` says what is wrong: the password, the certificate, the port, or the kind of TLS."""
     server = MailServer(lab)
     good = channel(lab, server, "starttls")
     wrong = write(lab.file("wrong"), "wrong\n", 0o600)
     cases = {"password": ({**good, "password_file": wrong}, "535"), "certificate": ({**good, "ca_file": None}, "certificate"),
-             "relay": ({**good, "user": None, "password_file": None}, "554")}
+             "relay": ({**good, "user": None, "password_file": None}, "554"),
+             "imap": (channel(lab, server, "imap", timeout="2s"), "does not speak SMTP.* 587"),
+             "plain": (channel(lab, server, "plain"), "does not offer STARTTLS.* tls: none"),
+             "silent": (channel(lab, server, "tls", timeout="2s"), "no greeting.* tls: implicit"),
+             "implicit": ({**good, "tls": "implicit"}, "tls: starttls")}
     c = lab.coordinator(channels=[{k: v for k, v in {**conf, "name": name}.items() if v} for name, (conf, _) in cases.items()]).start()
     for name, (_, words) in cases.items():
         said = lab.cli(c, "channel", "test", name, timeout=60)

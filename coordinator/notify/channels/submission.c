@@ -6,6 +6,7 @@
 #include "proto/base/thread_task.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/url.h"
 #include "proto/http_request.h"
 
 #include <pthread.h>
@@ -66,9 +67,11 @@ struct smtp_session {
 	struct curl_slist *to;
 	char *mail;
 	size_t size_bytes, sent_bytes;
-	const char *const *mechanisms;   /* the group that is permitted, and those after it */
-	const char *unavailable;         /* the value of `auth` if libcurl lacks it, or NULL */
-	bool tried_login;                /* AUTH was sent */
+	const char *const *mechanisms; /* the group that is permitted, and those after it */
+	const char *unavailable;       /* the value of `auth` if libcurl lacks it, or NULL */
+	bool tried_login;              /* AUTH was sent */
+	bool was_greeted, has_sent_command;
+	bool is_connected, is_implicit;  /* the second: TLS begins at once */
 	enum smtp_stage stage;           /* of the last command */
 	size_t n_rcpt;                   /* how many RCPT commands were sent */
 	int rcpt_status[RECIPIENTS_MAX]; /* of the response to each; 0: there is none */
@@ -109,8 +112,10 @@ static bool is_command(const char *data, size_t n, const char *command)
 static int on_trace(CURL *easy UNUSED, curl_infotype type, char *data, size_t n, void *arg)
 {
 	struct smtp_session *d = arg;
+	d->was_greeted |= type == CURLINFO_HEADER_IN;
 	if (type != CURLINFO_HEADER_OUT)
 		return 0;
+	d->has_sent_command = true;
 	d->tried_login |= is_command(data, n, "AUTH ");
 	if (is_command(data, n, "RCPT TO:") && d->n_rcpt < RECIPIENTS_MAX) {
 		d->stage = SMTP_RECIPIENT;
@@ -226,6 +231,9 @@ static void transfer(void *arg)
 	(void)curl_easy_getinfo(d->easy, CURLINFO_RESPONSE_CODE, &d->status);
 	(void)curl_easy_getinfo(d->easy, CURLINFO_HTTP_CONNECTCODE, &d->proxy_status);
 	d->verify_result = transfer_verify_result(d->easy);
+	curl_off_t connect_us = 0;
+	(void)curl_easy_getinfo(d->easy, CURLINFO_CONNECT_TIME_T, &connect_us);
+	d->is_connected = connect_us > 0;
 	shut_sockets(d, SHUT_RD);
 	curl_multi_remove_handle(d->multi, d->easy);
 	egress_clear(&d->egress, d->easy);
@@ -287,6 +295,27 @@ static enum delivery_outcome classify_session(const struct smtp_session *d)
 	return ended_it ? d->refusal : DELIVERY_FAILED;
 }
 
+#define USE_SMTP_PORT "set server to its port for sending mail, usually 587 or 465"
+
+/* The remedy if the port or the option `tls` does not suit the server; otherwise NULL. */
+static const char *explain_mismatch(const struct smtp_session *d)
+{
+	if (d->error_reply[0] || d->code == CURLE_OK)
+		return NULL;
+	if (d->code == CURLE_USE_SSL_FAILED)
+		return "the mail server does not offer STARTTLS at this port; " USE_SMTP_PORT
+		       ", or tls: none for a server on the same machine";
+	if (d->was_greeted && !d->has_sent_command)
+		return "the server at this port does not speak SMTP, as with IMAP or POP3; " USE_SMTP_PORT;
+	if (d->is_implicit && d->code == CURLE_SSL_CONNECT_ERROR)
+		return "the TLS handshake failed; if the server expects STARTTLS at this port, set tls: starttls";
+	if (!d->is_implicit && d->is_connected && !d->was_greeted &&
+		d->code == CURLE_OPERATION_TIMEDOUT)
+		return "the server sends no greeting at this port; " USE_SMTP_PORT
+		       ", or tls: implicit if it expects TLS at once";
+	return NULL;
+}
+
 /* Explains why the mail was not accepted. An organization chooses its server, whose reply may
  * come from inside a network that is not theirs, so they get only its status. */
 static void explain(const struct smtp_session *d, char out[CHANNEL_WHY_SIZE])
@@ -305,6 +334,8 @@ static void explain(const struct smtp_session *d, char out[CHANNEL_WHY_SIZE])
 	else if (d->has_ca_file && transfer_is_untrusted(d->code, d->verify_result))
 		snprintf(out, CHANNEL_WHY_SIZE,
 			"the mail server's certificate is not from a CA in ca_file; add its CA and any intermediate certificates to that file");
+	else if (explain_mismatch(d))
+		snprintf(out, CHANNEL_WHY_SIZE, "%s", explain_mismatch(d));
 	else if (!d->error_reply[0])
 		snprintf(out, CHANNEL_WHY_SIZE, "%s", transfer_error(d->code, d->verify_result));
 	else if (d->filtered || d->discreet)
@@ -428,6 +459,7 @@ struct smtp_session *submission_start(
 	d->multi = curl_multi_init();
 	ensure(d->easy && d->multi);
 	d->has_ca_file = s->ca_file != NULL;
+	d->is_implicit = url_scheme_is(s->url, "smtps");
 	set_server(d->easy, s);
 	set_login(d, s);
 	if (s->policy)
