@@ -94,6 +94,8 @@
 	ROW(SAY_BODY SAY_LACKS " %s", .ja = "$2") \
 	ROW(SAY_BODY SAY_HAS " \"%s\"%s", .ja = "\"$2\"") \
 	NAMED(INSTEAD_OF, "%s is %.*s instead of %.*s", .ja = "$1 は $2、期待値は $3") \
+	NAMED(INSTEAD_OF_STEP, "%s before %s arrived (step %zu); instead: \"%s\"", .ja = "ステップ $3、期待値 $2、応答は「$4」", \
+		SHORT("content.", "the server sent \"$4\"", "応答は「$4」")) \
 	ROW(SAY_NUMBER SAY_IS_BEYOND, .ja = "値 $1、@2のしきい値 $3", SHORT("content.value", "it is $1", "値は$1")) \
 	NAMED(VALUE, "%.*s" SAY_IS_BEYOND, .ja = "$1 は $2、@3のしきい値 $4", SHORT("content.value", "$1 is $2", "$1は$2")) \
 	/* Checks, jobs and forecasts */ \

@@ -3,6 +3,7 @@
 
 #include "proto/base/pattern.h"
 #include "proto/base/utf8.h"
+#include "quorate/sentence.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -121,8 +122,7 @@ enum reason dialogue_give_up(struct dialogue *d, bool ended)
 			d->at + 1);
 	else
 		(void)fail(d, ended ? REASON_CONTENT_MISSING : REASON_CONTENT_TIMEOUT,
-			"%s before %s arrived (step %zu); instead: \"%s\"", end, step, d->at + 1,
-			instead);
+			SAY_INSTEAD_OF_STEP, end, step, d->at + 1, instead);
 	return d->reason;
 }
 

@@ -78,6 +78,7 @@ static const struct sample samples[] = {
 	{"changed", "same.changed", "3 of 3 seats see \"42\" in place of (absent)", ""},
 	{"down", "content.missing", "the response is a redirect (status 301) that is not followed (expect.follow): the body (162 bytes) lacks \"Add to cart\"", ALL_DOWN},
 	{"down", "content.not_json", "the response is a redirect (status 302) that is not followed (expect.follow): the body (0 bytes) is not valid JSON: it is empty", ALL_DOWN},
+	{"down", "content.missing", "the connection ended before \"220\" arrived (step 1); instead: \"421 4.3.2\"", ALL_DOWN},
 };
 
 #define CLOSED "'state':'closed','ended_at':'2026-12-29T10:04:20Z','closed_at':'" NOW "'"
