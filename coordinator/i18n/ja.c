@@ -438,6 +438,8 @@ const struct translation catalog_ja[] = {
 		"送信先のアドレスまたはポートが許可されていないため、配信できません。%s"},
 	{"it has open incidents, and sends nothing more to its previous address; if the new one belongs to another service, resolve them in the previous one",
 		"未解決のインシデントがあり、以前の送信先には今後何も送信しません。新しい送信先が別のサービスの場合は、以前のサービス側でインシデントを解決してください"},
+	{"is invalid JSON at line %d, column %d; accepted: JSON with each placeholder in a string, or text with a Content-Type in headers",
+		"%d 行 %d 列目で JSON が正しくありません。プレースホルダーを文字列の中に書いた JSON にするか、テキストの場合は headers に Content-Type を指定してください"},
 	{"no route names this rota any more, so it gets no alerts", "この当番表を指定するルートがなくなるため、アラートは届きません"},
 	{"this rota does not yet get alerts; name it in the 'to' of a route",
 		"この当番表にはまだアラートが届きません。ルートの 'to' に指定してください"},

@@ -53,3 +53,21 @@ def test_on_call_organization(lab: Lab) -> None:
     for name in ("tool", "hook"):
         equal(lab.cli(c, "channel", "test", f"acme/{name}").returncode, 0, f"the test of {name}")
     check("テスト" in tool.deliveries[0].json["title"], "a Japanese title")
+
+
+@needs(seconds=3)
+def test_pager_body_with_mistake(lab: Lab) -> None:
+    """A pager's body that begins like JSON and is not is refused, whether the channel or the secret comes last."""
+    tool = Receiver(lab, "tool")
+    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [tool.port]}).start()
+    mistake = '{"{{action}}": "{{key}}",}'
+    for name, value in {"url": tool.url, "good": '{"do": "{{action}} {{key}}"}', "bad": mistake}.items():
+        c.api.must("PUT", f"{V1}/secrets/{name}", {"value": value})
+    pager = {"name": "tool", "webhook": {"secret": "url"}, "format": "pager"}
+    refused = [c.api.call("PUT", f"{V1}/receivers/default", {"channels": [{**pager, "body": {"secret": "bad"}}]})]
+    c.api.must("PUT", f"{V1}/receivers/default", {"channels": [{**pager, "body": {"secret": "good"}}]})
+    refused.append(c.api.call("PUT", f"{V1}/secrets/good", {"value": mistake}))
+    for response in refused:
+        equal(response.status, 422, "a stray comma")
+        check("invalid JSON at line 1, column 26" in str(response.json), f"the place of the mistake: {response.json}")
+    c.api.must("PUT", f"{V1}/secrets/good", {"value": "{{action}} {{key}}"})
