@@ -60,7 +60,7 @@ static json_t *member_or(const json_t *document, const char *name, json_t *empty
 	return json_incref(member);
 }
 
-/* A file that a power failure has damaged counts as one without a wait. The end of a longer,
+/* A file that is damaged, as by a power failure, counts as one without a wait. The end of a longer,
  * earlier content may follow the document. */
 bool database_page_read(const char *state_dir, struct database_page *out)
 {
@@ -69,7 +69,7 @@ bool database_page_read(const char *state_dir, struct database_page *out)
 	json_t *document = text ? json_loads(text, JSON_DISABLE_EOF_CHECK, NULL) : NULL;
 	int64_t passed_ms = age_ms(document),
 		waited_ms = min_i64(value_int(document, "waited_ms", UNSET), INT64_MAX / 2);
-	bool exists = text != NULL;
+	bool exists = text != NULL || access(path, F_OK) == 0;
 
 	*out = (struct database_page){.waited_ms = UNSET,
 		.is_of_start = json_is_true(json_object_get(document, "of_start")),
@@ -102,6 +102,8 @@ int database_page_write(const char *state_dir, const struct database_page *page)
 	     *padded = mem_printf("%-*s\n", PAGE_FILE_MIN_BYTES - 1, text ? text : "");
 	int rc = file_overwrite(path, padded, strlen(padded), 0600);
 
+	if (rc == 0)
+		rc = truncate(path, (off_t)strlen(padded));
 	if (rc == -1 && log_ratelimit("database_page.write", MINUTE_MS) >= 0)
 		log_errno("database_page.write_failed path=%s", log_quote(path));
 	free(padded);

@@ -31,6 +31,7 @@ struct deferred_page {
 	struct coordinator *c;
 	enum deferred_problem problem;
 	struct timer timer;
+	struct timer *save;    /* that of all pages */
 	char *detail;          /* NULL: the problem does not exist now */
 	int64_t changed_at_ms; /* when it last began or ended */
 	int64_t earlier_ms;    /* the sum of the outages that have ended, since the last calm */
@@ -82,6 +83,9 @@ static void resolve(struct deferred_page *p)
 	store_remove(b, STORE_INCIDENT, &p->incident);
 	store_submit_later(p->c->store, b);
 	p->incident = (struct id){{0}};
+	/* A file with the old incident would tell a failed start that its page was sent. */
+	if (timer_is_set(p->save))
+		timer_set(p->save, 0);
 }
 
 static void review(void *page)
@@ -227,7 +231,7 @@ struct deferred_pages *deferred_pages_new(struct coordinator *c)
 	for (enum deferred_problem problem = 0; problem < DEFERRED_PROBLEM_COUNT; problem++) {
 		struct deferred_page *p = &d->page[problem];
 
-		*p = (struct deferred_page){.c = c, .problem = problem};
+		*p = (struct deferred_page){.c = c, .problem = problem, .save = &d->save};
 		timer_init(&p->timer, c->loop, review, p);
 	}
 	timer_init(&d->save, c->loop, save_cb, d);

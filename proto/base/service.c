@@ -57,6 +57,11 @@ void service_stop(struct service *s)
 	timer_clear(&s->tick);
 }
 
+void service_still_starting(void)
+{
+	sd_notify(0, "EXTEND_TIMEOUT_USEC=120000000");
+}
+
 void service_stopping(void)
 {
 	sd_notify(0, "STOPPING=1\nSTATUS=ending");

@@ -26,6 +26,8 @@ struct service {
 /* Reports that the program is ready, and continues to report from LOOP until service_stop(). */
 void service_start(
 	struct service *s, struct loop *loop, service_status_fn status, void *status_arg);
+/* Before service_start(): asks for two more minutes. */
+void service_still_starting(void);
 /* Reports that the program is about to exit. */
 void service_stopping(void);
 /* Stops reporting. */

@@ -123,6 +123,36 @@ def test_database_page_survives_restart(lab: Lab) -> None:
     wait_for(lambda: accepted(tool) == accepted(pager), "the same actions at a webhook with the format pager")
 
 
+@needs("netns", "root", "servers", "slow", seconds=30)
+def test_database_page_without_file(lab: Lab) -> None:
+    """Failed starts page once although their file is missing or too large, or cannot be written."""
+    server, pager = Postgresql(lab).start(), Pager(lab, "pager")
+    c = coordinator_on(lab, server, wake_after="2s", channels=[pager.channel])
+    c.ends = (*c.ends, 1)
+    file, expected = os.path.join(c.dir, "database-page.json"), []
+    c.start(60)
+    for harm in (os.remove, lambda path: os.truncate(path, 2 << 20), None):
+        c.stop()
+        server.crash()
+        expected += ["resolve", "trigger"]
+        if harm:
+            harm(file)
+            wait_for(lambda: fail_to_start(c) or actions(pager) == expected, "the page")
+            fail_to_start_for(c, 3)
+            server.start()
+            c.start(60)
+        else:
+            run("mount", "--bind", "-o", "ro", c.dir, c.dir)
+            lab.closers.append(lambda: run("umount", "-l", c.dir))
+            Child.start(c)
+            wait_for(lambda: actions(pager) == expected, "the page from a read-only directory")
+            server.start()
+            run("mount", "-o", "remount,bind,rw", c.dir)
+        expected.append("resolve")
+        wait_for(lambda: actions(pager) == expected, "its resolution")
+    equal(c.process.wait(60), 1, "the exit status of the start that has waited")
+
+
 @needs("netns", "root", "servers", "slow", seconds=40)
 def test_database_page_in_pair(lab: Lab) -> None:
     """A coordinator that cannot start pages only when the other one is not active, and resolves the incident as a standby."""
