@@ -94,7 +94,8 @@ void api_keep_json(struct api_request *r, json_t *take);
 void api_still_working(struct api_request *r);
 
 struct task;
-/* As task_start(), for work that belongs to R: it counts as time that R has kept the loop busy. */
+/* As task_start(), for work that ends with R's response: it counts as time that R has kept the loop
+ * busy, and each step restarts the client's timeout. */
 void api_start_task(struct api_request *r, struct task *c, bool (*step)(void *arg), void *arg);
 
 /* Each of these functions sends the response and ends the request. api_reply_json() takes ownership of

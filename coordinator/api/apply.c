@@ -549,7 +549,6 @@ static bool apply_step(void *arg)
 {
 	struct apply *a = arg;
 
-	api_still_working(a->r);
 	if (a->settled)
 		return clear_step(a);
 	if (registry_is_changing(a->r->coordinator->registry))
@@ -681,7 +680,6 @@ static bool export_step(void *arg)
 {
 	struct export_request *e = arg;
 
-	api_still_working(e->r);
 	if (omissions_step(&e->omissions, e->r->coordinator, e->scope))
 		return true;
 	reply_export(e->r, e->scope, e->redacts_people, &e->omissions);

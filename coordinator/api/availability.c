@@ -328,7 +328,6 @@ static bool hand_over(void *arg)
 {
 	struct availability_report *p = arg;
 
-	api_still_working(p->listing.r);
 	if (!p->next) {
 		p->reader->done(p->reader);
 		return false;
@@ -445,7 +444,6 @@ static bool look(void *arg)
 		p->organization ? p->organization : caller_scope(l->r), &l->last);
 	int64_t from_s, to_s;
 
-	api_still_working(l->r);
 	if (!found) {
 		p->reading.done = take_former_ledger;
 		look_at_formers(p);

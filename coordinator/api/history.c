@@ -171,7 +171,6 @@ static bool write_state(void *arg)
 	struct answer *a = arg;
 	json_t *state = ledger_next_entry(&a->states);
 
-	api_still_working(a->listing.r);
 	if (state) {
 		packed_add_json(&a->packed, state);
 		return true;
@@ -186,7 +185,6 @@ static bool write_step(void *arg)
 	struct answer *a = arg;
 	const json_t *row = json_array_get(a->steps, a->next_step++);
 
-	api_still_working(a->listing.r);
 	if (row) {
 		note_reasons(a, row);
 		packed_add_json(&a->packed, step_json(row));

@@ -46,7 +46,6 @@ static bool listing_step(void *arg)
 {
 	struct listing *l = arg;
 
-	api_still_working(l->r);
 	bool more = l->next(l);
 	write_items(l);
 	if (more)

@@ -32,10 +32,8 @@ static bool parsing_step(void *arg)
 {
 	struct parsing *p = arg;
 
-	if (list_reader_step(p->reader)) {
-		api_still_working(p->request);
+	if (list_reader_step(p->reader))
 		return true;
-	}
 	api_reply_json(p->request, 200, json_incref(list_reader_result(p->reader)));
 	return false;
 }

@@ -124,7 +124,6 @@ static bool find_cause(void *arg)
 	struct monthly_report *m = arg;
 	const json_t *outage = json_array_get(m->outages, m->next);
 
-	api_still_working(m->r);
 	if (!outage) {
 		reply(m);
 		return false;
@@ -261,7 +260,6 @@ static bool read_next(void *arg)
 	struct monthly_report *m = arg;
 	const json_t *item = json_array_get(m->unread, m->next);
 
-	api_still_working(m->r);
 	if (item) {
 		ensure(id_parse(member_text(item, "monitor_id"), &m->monitor) == 0);
 		report_period_bounds(

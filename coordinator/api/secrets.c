@@ -206,7 +206,6 @@ static bool fit_next(void *arg)
 	struct api_request *r = s->r;
 	struct registry *registry = r->coordinator->registry;
 
-	api_still_working(r);
 	if (secret_fitting_step(s->fitting))
 		return true;
 	s->fitting = NULL;

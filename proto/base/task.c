@@ -32,6 +32,8 @@ static void turn_cb(void *arg)
 		struct stopwatch *watch = c->watch;
 		DL_DELETE(all->first, c);
 		c->waits = false;
+		if (c->before_step)
+			c->before_step(c->owner);
 		stopwatch_begin(watch);
 		const struct translation *previous = i18n_use(c->catalog);
 		bool more = c->step(c->arg);

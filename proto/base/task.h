@@ -33,6 +33,9 @@ struct task {
 	struct stopwatch *watch; /* may be set after the start, and then times the steps */
 	/* May be set after the start, and is then current during its steps (i18n.h). */
 	const struct translation *catalog;
+	/* May be set after the start, and is then called with `owner` before each step. */
+	void (*before_step)(void *owner);
+	void *owner;
 	struct task *prev, *next;
 };
 

@@ -110,11 +110,20 @@ void api_still_working(struct api_request *r)
 		conn_set_phase(rq->conn, CONN_ANSWERING);
 }
 
+/* Once a response in parts has begun, the timeout limits a client that does not read. */
+static void before_step_cb(void *request)
+{
+	if (!exchange_of(request)->in_parts)
+		api_still_working(request);
+}
+
 void api_start_task(struct api_request *r, struct task *c, bool (*step)(void *arg), void *arg)
 {
 	task_start(c, r->coordinator->loop, step, arg);
 	c->watch = exchange_of(r)->busy;
 	c->catalog = api_catalog(r);
+	c->before_step = before_step_cb;
+	c->owner = r;
 }
 
 /* ---- answers */

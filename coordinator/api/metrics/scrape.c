@@ -295,7 +295,6 @@ static bool scrape_step(void *arg)
 		collected(s);
 		return false;
 	}
-	api_still_working(s->r);
 	for (int i = 0; m && i < STRIDE;
 		i++, m = registry_follow_monitor_in(registry, s->r->scope, m)) {
 		if (registry_sees(s->r->scope, m->m.organization))

@@ -186,7 +186,6 @@ static bool write_attention(void *arg)
 	struct overview *o = arg;
 	json_t *next = attention_next(&o->attention, o->r->coordinator->verdicts, o->r->scope);
 
-	api_still_working(o->r);
 	if (next) {
 		packed_add_json(&o->packed, next);
 		return true;
@@ -202,7 +201,6 @@ static bool write_alerts(void *arg)
 {
 	struct overview *o = arg;
 
-	api_still_working(o->r);
 	for (int i = 0; i < STRIDE; i++) {
 		if (o->next_alert == o->n_alerts) {
 			go_on(o, "],\"attention\":[", write_attention);
@@ -231,7 +229,6 @@ static bool write_monitors(void *arg)
 	struct registry *registry = o->r->coordinator->registry;
 	const struct registered *entry = registry_next_monitor_in(registry, o->r->scope, &o->last);
 
-	api_still_working(o->r);
 	for (int i = 0; i < STRIDE && entry; i++) {
 		o->last = entry->m.id;
 		add_monitor(o, &entry->m);
