@@ -66,6 +66,12 @@ void import_certificate_files(
 		certificate, *key ? " and " : "", key);
 }
 
+/* The URL is printed between quotes in a line for probe.yml, and must not end them. */
+static bool is_plain_url(const char *url)
+{
+	return !url[strcspn(url, "\"\\ \t\r\n")];
+}
+
 void import_proxy(struct import *im, const char *field, const char *url)
 {
 	char *whole = url_has_scheme(url) ? mem_strdup(url) : mem_printf("http://%s", url),
@@ -76,7 +82,7 @@ void import_proxy(struct import *im, const char *field, const char *url)
 		*c = isalnum((unsigned char)*c) ? (char)tolower((unsigned char)*c) : '-';
 	if (!*url) {
 		import_report_field(im, IMPORT_MAPPED, field, NULL, "empty: not set");
-	} else if (!url_is_http(safe)) {
+	} else if (!url_is_http(safe) || !is_plain_url(safe)) {
 		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"the target is checked without the proxy; accepted: an HTTP proxy");
 	} else {

@@ -98,12 +98,16 @@ void import_free(struct import *im)
 static void reject_document(
 	const struct import *im, const char *name, const json_t *root, FILE *err)
 {
+	char *file = NULL;
+
+	import_add_path(&file, "", name);
 	text_printf(err, "%s: not a file of %s; accepted: %s\n", name, im->format->title,
 		im->format->reads);
 	for (size_t i = 0; i < ARRAY_LEN(formats); i++)
 		if (formats[i] != im->format && formats[i]->recognize(root))
 			text_printf(err, "%s: it looks like one of %s: quorate import %s %s\n",
-				name, formats[i]->title, formats[i]->name, name);
+				name, formats[i]->title, formats[i]->name, file);
+	free(file);
 }
 
 /* Takes ownership of ROOT, which is NULL if the file could not be read. */

@@ -124,8 +124,16 @@ void import_window(struct import *im, const struct import_window *w);
 void import_window_of(struct import *im, struct import_window w, json_t *names);
 /* Days of the week, [Monday, Thursday], as --every takes them. The caller frees them. */
 char *import_weekdays(const json_t *days);
-/* TEXT as one word of a shell. The caller frees it. */
+
+/* ---- shell.c: the only way for imported text into a script or a printed command */
+/* TEXT as one word of a shell, with blanks in place of control characters. The caller frees it. */
 char *import_shell_word(const char *text);
+/* Appends BEFORE (" --reason "), and TEXT as one word, to *LINE, which may be NULL. */
+void import_add_word(char **line, const char *before, const char *text);
+/* The same for the name of a file, which must not be read as an option. */
+void import_add_path(char **line, const char *before, const char *path);
+/* Prints LINE after INDENT blanks, and never wraps it. OUT must be at the beginning of a line. */
+void import_print_command(FILE *out, int indent, const char *line);
 
 /* ---- report.c: the outcome of each field, grouped by equal messages */
 struct import_report;
@@ -143,8 +151,11 @@ void import_print_names(const json_t *names, FILE *out, int names_max);
 /* Counts the object NAME as not imported. KIND is a noun with a regular plural: "trigger". */
 void import_lose(struct import *im, const char *kind, const char *name);
 /* Adds a sentence about a step or a difference that every user must know. Equal ones are printed
- * once. A command may follow after a line break. */
+ * once. */
 void import_remark(struct import *im, const char *format, ...) PRINTF_LIKE(2, 3);
+/* The same with a COMMAND that is printed below the sentence. */
+void import_offer(struct import *im, const char *command, const char *format, ...)
+	PRINTF_LIKE(3, 4);
 void import_print_summary(const struct import *im, FILE *out, const struct import_files *files);
 /* These print in full what the summary has cut. */
 void import_print_whole_lists(const struct import *im, FILE *out, int names_max);
@@ -192,7 +203,7 @@ struct import {
 	size_t n_found;               /* monitors of the input */
 	size_t n_companions;          /* monitors that were added to those */
 	json_t *lost;                 /* the names of what is not imported, by its kind */
-	json_t *remarks;              /* a set of sentences */
+	json_t *remarks;              /* sentences, each with its command or null */
 	struct import_report *report;
 	json_t *notes;  /* what an importer remembers from one document to the next */
 	void *context;  /* the same as a struct, which the importer owns */

@@ -115,8 +115,14 @@ static void print_secrets(const struct import *im, FILE *out, const char *secret
 	if (im->n_secrets == 0)
 		return;
 	fputs("\nCredentials are not in the file of monitors. Before 'quorate apply', run:\n", out);
-	if (secrets_file)
-		text_printf(out, "  sh %s\nwhich does this:\n", secrets_file);
+	if (secrets_file) {
+		char *line = NULL;
+
+		import_add_path(&line, "sh ", secrets_file);
+		import_print_command(out, 2, line);
+		fputs("which does this:\n", out);
+		free(line);
+	}
 	for (size_t i = 0; i < im->n_secrets; i++)
 		import_print_secret_command(&im->secret[i], out);
 }

@@ -7,6 +7,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/base/utf8.h"
 #include "quorate/limits.h"
 
 #include <ctype.h>
@@ -17,6 +18,8 @@
 #define PART_MAX   56
 #define NUMBER_MAX 8
 #define LONG_BYTES 12 /* longer than an ordinary word or number */
+
+#define COMMENT_COLUMN 59
 
 /* ---- what looks like a credential */
 
@@ -172,16 +175,16 @@ json_t *import_secret(struct import *im, const char *what, const char *value)
 json_t *import_secret_in_files(
 	struct import *im, const char *what, const char *first, const char *second)
 {
-	char *one = import_shell_word(first),
-	     *two = *second ? import_shell_word(second) : mem_strdup(""),
-	     *words = mem_printf("-- %s %s", one, two);
+	char *words = NULL;
+
+	import_add_path(&words, "-- ", first);
+	if (*second)
+		import_add_path(&words, " ", second);
 	size_t before = im->n_secrets;
 	json_t *secret = import_secret(im, what, words);
 
 	if (im->n_secrets > before)
 		im->secret[before].in_files = true;
-	free(one);
-	free(two);
 	free(words);
 	return secret;
 }
@@ -195,9 +198,48 @@ bool import_secret_is_known(const struct import_secret *s)
 
 void import_print_secret_command(const struct import_secret *s, FILE *out)
 {
-	fprintf(out, "  quorate secret set %-40s # ", s->name);
-	text_print(out, s->use);
-	fputs(import_secret_is_known(s) ? "\n" : "; not in the input\n", out);
+	char *line = NULL, *use = mem_printf("%s%s", s->use,
+				   import_secret_is_known(s) ? "" : "; not in the input");
+
+	import_add_word(&line, "quorate secret set ", s->name);
+	mem_append(&line, "%*s",
+		strlen(line) < COMMENT_COLUMN ? COMMENT_COLUMN - (int)strlen(line) : 0, "");
+	/* The comment is quoted too, because an interactive zsh has no comments. */
+	import_add_word(&line, " # ", use);
+	import_print_command(out, 2, line);
+	free(line);
+	free(use);
+}
+
+/* VALUE without control characters, in the form from which printf's %b restores it. The caller
+ * frees it. */
+static char *with_escapes(const char *value)
+{
+	char *out = mem_alloc(strlen(value) * strlen("\\0377") + 1), *to = out;
+	uint32_t c;
+
+	while (*value) {
+		for (size_t n = utf8_decode(value, &c); n > 0; n--, value++)
+			if (c == '\\' || c == '\n')
+				to = stpcpy(to, c == '\n' ? "\\n" : "\\\\");
+			else if (utf8_is_unsafe(c))
+				to += sprintf(to, "\\0%03o", (unsigned char)*value);
+			else
+				*to++ = *value;
+	}
+	return out;
+}
+
+/* printf is a part of the shell, so the value is no argument that others can see. */
+static void print_value_command(const struct import_secret *s, FILE *out)
+{
+	char *escaped = with_escapes(s->value), *word = import_shell_word(escaped);
+
+	if (!import_secret_is_known(s))
+		fputs("# its value is not in the imported files: ", out);
+	fprintf(out, "printf '%%b\\n' %s", word);
+	mem_free_secret(escaped);
+	mem_free_secret(word);
 }
 
 void import_print_secrets(const struct import *im, FILE *out)
@@ -205,18 +247,14 @@ void import_print_secrets(const struct import *im, FILE *out)
 	fputs("# Credentials in plain text. Run this file with sh, and then remove it.\nset -eu\n",
 		out);
 	for (size_t i = 0; i < im->n_secrets; i++) {
-		if (im->secret[i].in_files) {
-			fprintf(out, "cat %s | quorate secret set %s\n", im->secret[i].value,
-				im->secret[i].name);
-			continue;
-		}
-		/* printf is a part of the shell, so the value is no argument that others can
-		 * see. */
-		char *word = import_shell_word(im->secret[i].value);
-		if (!import_secret_is_known(&im->secret[i]))
-			fprintf(out, "# its value is not in the imported files: ");
-		fprintf(out, "printf '%%s\\n' %s | quorate secret set %s\n", word,
-			im->secret[i].name);
-		mem_free_secret(word);
+		const struct import_secret *s = &im->secret[i];
+		char *name = import_shell_word(s->name);
+
+		if (s->in_files)
+			fprintf(out, "cat %s", s->value);
+		else
+			print_value_command(s, out);
+		fprintf(out, " | quorate secret set %s\n", name);
+		free(name);
 	}
 }

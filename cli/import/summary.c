@@ -27,15 +27,31 @@ void import_lose(struct import *im, const char *kind, const char *name)
 	json_array_append_new(member_or_add(im->lost, kind, json_array), json_string(name));
 }
 
+PRINTF_LIKE(3, 0)
+static void add_remark(struct import *im, const char *command, const char *format, va_list args)
+{
+	char *sentence = mem_vprintf(format, args);
+
+	json_object_set_new(im->remarks, sentence, command ? json_string(command) : json_null());
+	free(sentence);
+}
+
 void import_remark(struct import *im, const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	char *sentence = mem_vprintf(format, args);
+	add_remark(im, NULL, format, args);
 	va_end(args);
-	json_object_set_new(im->remarks, sentence, json_null());
-	free(sentence);
+}
+
+void import_offer(struct import *im, const char *command, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	add_remark(im, command, format, args);
+	va_end(args);
 }
 
 /* ---- lists of names */
@@ -198,18 +214,24 @@ static void print_private(const struct import_private *p, FILE *out)
 static void print_remarks(const struct import *im, FILE *out)
 {
 	const char *title = "Note:", *sentence;
-	json_t *unused;
+	json_t *command;
 
-	json_object_foreach (im->remarks, sentence, unused) {
-		size_t n = strcspn(sentence, "\n");
-
-		print_paragraph(out, &title, "%.*s", (int)n, sentence);
-		if (sentence[n])
-			text_printf(out, "%*s%s\n", INDENT + 2, "", sentence + n + 1);
+	json_object_foreach (im->remarks, sentence, command) {
+		print_paragraph(out, &title, "%s", sentence);
+		if (json_is_string(command))
+			import_print_command(out, INDENT + 2, json_string_value(command));
 	}
 }
 
 /* ---- the commands */
+
+/* Prints *LINE, frees it, and sets it to NULL for the next command. */
+static void flush_command(FILE *out, char **line)
+{
+	import_print_command(out, 2, *line);
+	free(*line);
+	*line = NULL;
+}
 
 static void print_allow_command(const struct import_private *p, FILE *out)
 {
@@ -218,12 +240,13 @@ static void print_allow_command(const struct import_private *p, FILE *out)
 
 	if (json_object_size(p->networks) + json_object_size(p->ports) == 0)
 		return;
-	fputs("  sudo quorate setup", out);
+	char *line = mem_strdup("sudo quorate setup");
+
 	json_object_foreach (p->networks, word, unused)
-		fprintf(out, " --allow %s", word);
+		import_add_word(&line, " --allow ", word);
 	json_object_foreach (p->ports, word, unused)
-		fprintf(out, " --receiver-port %s", word);
-	fputc('\n', out);
+		import_add_word(&line, " --receiver-port ", word);
+	flush_command(out, &line);
 }
 
 /* A command that prompts would read the lines that are pasted after it, so these stand apart. */
@@ -252,29 +275,29 @@ static void print_channel_tests(const struct import *im, FILE *out)
 		im->options.organization ? im->options.organization : ORGANIZATION_DEFAULT;
 	const json_t *channels = json_object_get(im->objects, "channels"), *channel;
 	bool is_loop = json_array_size(channels) > TESTS_SEPARATED;
+	char *line = is_loop ? mem_strdup("for name in") : NULL;
 	size_t i;
 
-	if (is_loop)
-		fputs("  for name in", out);
-	json_array_foreach (channels, i, channel)
-		if (is_loop)
-			fprintf(out, " %s", member_text(channel, "name"));
-		else
-			fprintf(out, "  quorate channel test %s/%s\n", organization,
-				member_text(channel, "name"));
-	if (is_loop)
-		fprintf(out, "; do quorate channel test %s/$name; done\n", organization);
+	json_array_foreach (channels, i, channel) {
+		if (!is_loop)
+			import_add_word(&line, "quorate channel test ", organization);
+		import_add_word(&line, is_loop ? " " : "/", member_text(channel, "name"));
+		if (!is_loop)
+			flush_command(out, &line);
+	}
+	if (is_loop) {
+		import_add_word(&line, "; do quorate channel test ", organization);
+		mem_append(&line, "/$name; done");
+		flush_command(out, &line);
+	}
 }
 
 static void print_later_commands(const struct import *im, FILE *out)
 {
 	if (im->n_commands > 0 || json_object_get(im->objects, "channels"))
 		fputs("\nAfter 'quorate apply', run:\n", out);
-	for (size_t i = 0; i < im->n_commands; i++) {
-		fputs("  ", out);
-		text_print(out, im->command[i]);
-		fputc('\n', out);
-	}
+	for (size_t i = 0; i < im->n_commands; i++)
+		import_print_command(out, 2, im->command[i]);
 	print_channel_tests(im, out);
 }
 
@@ -287,30 +310,25 @@ static bool later_commands_fit(const struct import *im)
 	return lines <= COMMANDS_SHOWN;
 }
 
-static void print_file_command(FILE *out, const char *before, const char *path, const char *after)
-{
-	char *word = import_shell_word(path);
-
-	fputs(before, out);
-	text_print(out, word);
-	fputs(after, out);
-	free(word);
-}
-
 static void print_commands(const struct import *im, const struct import_private *p, FILE *out,
 	const struct import_files *files)
 {
+	char *line = NULL;
+
 	print_secrets_to_enter(im, out, files->secrets != NULL);
 	fputs("\nRun in this order, as root on the coordinator's host or after 'quorate login':\n",
 		out);
 	print_allow_command(p, out);
 	if (files->secrets && im->n_secrets > 0) {
-		print_file_command(out, "  sh ", files->secrets, " && ");
-		print_file_command(out, "rm ", files->secrets, "\n");
+		import_add_path(&line, "sh ", files->secrets);
+		import_add_path(&line, " && rm ", files->secrets);
+		flush_command(out, &line);
 	}
-	for (size_t i = 0; i < im->n_parts; i++)
-		print_file_command(out, "  quorate apply --mute-new -f ",
-			files->monitors ? files->monitors[i] : "FILE", "\n");
+	for (size_t i = 0; i < im->n_parts; i++) {
+		import_add_path(&line, "quorate apply --mute-new -f ",
+			files->monitors ? files->monitors[i] : "FILE");
+		flush_command(out, &line);
+	}
 	if (later_commands_fit(im))
 		print_later_commands(im, out);
 	else

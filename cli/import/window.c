@@ -15,25 +15,6 @@
 
 #define NAMES_PER_COMMAND 200 /* the command line accepts 256 words */
 
-char *import_shell_word(const char *text)
-{
-	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-				    "0123456789-_.,:/@%+=";
-	char *out, *to;
-
-	if (*text && *text != '-' && !text[strspn(text, plain)])
-		return mem_strdup(text);
-	to = out = mem_alloc(strlen(text) * 4 + 3);
-	*to++ = '\'';
-	for (; *text; text++)
-		if (*text == '\'') /* ends the quotes, adds the character, and begins them again */
-			to = stpcpy(to, "'\\''");
-		else
-			*to++ = *text;
-	*to = '\'';
-	return out;
-}
-
 bool import_is_zone(const char *name)
 {
 	char *path = mem_printf("/usr/share/zoneinfo/%s", name), head[4];
@@ -89,39 +70,37 @@ int64_t import_time_in_zone(const char *text, const char *zone)
 	return at;
 }
 
-/* Adds " OPTION WORD" to *LINE. */
-static void add_word(char **line, const char *option, const char *text)
-{
-	char *word = import_shell_word(text), *longer;
-
-	longer = mem_printf("%s %s%s%s", *line, option, *option ? " " : "", word);
-	free(*line);
-	free(word);
-	*line = longer;
-}
-
-static void add_time(char **line, const char *option, int64_t at_s)
+static void add_time(char **line, const char *before, int64_t at_s)
 {
 	char text[TIME_TEXT_SIZE];
 
 	time_format(at_s * 1000, text);
 	strcpy(text + strlen("2026-12-24T02:00:00"), "Z"); /* without milliseconds */
-	add_word(line, option, text);
+	import_add_word(line, before, text);
+}
+
+static bool has_name_like_option(const json_t *names)
+{
+	for (size_t i = 0; i < json_array_size(names); i++)
+		if (*value_text(json_array_get(names, i), "", "") == '-')
+			return true;
+	return false;
+}
+
+static void add_names(char **line, const char *before, const json_t *names)
+{
+	for (size_t i = 0; i < json_array_size(names); i++)
+		import_add_word(line, before, value_text(json_array_get(names, i), "", ""));
 }
 
 static void add_scope(const struct import *im, const struct import_window *w, char **line)
 {
 	const char *organization = im->options.organization;
 	bool all = json_array_size(w->monitors) + json_array_size(w->services) == 0;
-	const json_t *one;
-	size_t i;
 
-	json_array_foreach (w->monitors, i, one)
-		add_word(line, "", json_string_value(one));
-	json_array_foreach (w->services, i, one)
-		add_word(line, "--service", json_string_value(one));
+	add_names(line, " --service ", w->services);
 	if (organization || all)
-		add_word(line, "--org", organization ? organization : "default");
+		import_add_word(line, " --org ", organization ? organization : "default");
 }
 
 char *import_weekdays(const json_t *days)
@@ -141,26 +120,34 @@ static void add_recurrence(const struct import *im, const struct import_window *
 
 	import_local_time(im, w->start_s, &local);
 	strftime(at, sizeof(at), "%H:%M", &local);
-	add_word(line, "--every", w->every);
-	add_word(line, "--at", w->at ? w->at : at);
-	add_word(line, "--zone", zone ? zone : "UTC"); /* the default is the local zone */
+	import_add_word(line, " --every ", w->every);
+	import_add_word(line, " --at ", w->at ? w->at : at);
+	import_add_word(line, " --zone ", zone ? zone : "UTC"); /* the default is the local zone */
 	if (w->until_s > 0)
-		add_time(line, "--to", w->until_s);
+		add_time(line, " --to ", w->until_s);
 }
 
 void import_window(struct import *im, const struct import_window *w)
 {
 	char *line = mem_strdup("quorate maintenance add"), minutes[32];
+	/* Quotes do not keep quorate from reading a name such as --url=… as its option. */
+	bool names_come_last = has_name_like_option(w->monitors);
 
+	if (!names_come_last)
+		add_names(&line, " ", w->monitors);
 	add_scope(im, w, &line);
 	if (!w->at || w->start_s > 0)
-		add_time(&line, "--from", w->start_s);
+		add_time(&line, " --from ", w->start_s);
 	if (w->every)
 		add_recurrence(im, w, &line);
 	snprintf(minutes, sizeof(minutes), "%lldm", (long long)w->minutes);
-	add_word(&line, "--for", w->length ? w->length : minutes);
+	import_add_word(&line, " --for ", w->length ? w->length : minutes);
 	if (w->reason && *w->reason)
-		add_word(&line, "--reason", w->reason);
+		import_add_word(&line, " --reason ", w->reason);
+	if (names_come_last) {
+		mem_append(&line, " --");
+		add_names(&line, " ", w->monitors);
+	}
 	import_command(im, line);
 }
 

@@ -79,11 +79,15 @@ static void add_severity(struct import *im, const json_t *triggers)
 		return;
 	import_report_field(im, IMPORT_APPROXIMATED, "triggers.priority", "labels",
 		"the severity is '%s', and the monitor alerts like any other", names[highest]);
-	import_remark(im,
-		"Monitors of the severity '%s' alert. To silence them:\nquorate route add "
-		"zabbix-%s 'labels={zabbix-severity: %s}' silent=true%s%s",
-		names[highest], names[highest], names[highest], organization ? " --org " : "",
-		organization ? organization : "");
+	char *command =
+		mem_printf("quorate route add zabbix-%s 'labels={zabbix-severity: %s}' silent=true",
+			names[highest], names[highest]);
+
+	if (organization)
+		import_add_word(&command, " --org ", organization);
+	import_offer(im, command,
+		"Monitors of the severity '%s' alert. To silence them:", names[highest]);
+	free(command);
 }
 
 static void add_proxy(struct import *im, const json_t *host)

@@ -262,7 +262,7 @@ static void results_go_to_files(void **state UNUSED)
 	assert_lacks(text, "hidden");
 	free(text);
 	text = read_page(secrets);
-	assert_contains(text, "\nprintf '%s\\n' 'it'\\''s hidden' | quorate secret set "
+	assert_contains(text, "\nprintf '%b\\n' 'it'\\''s hidden' | quorate secret set "
 			      "acme/shop-authorization\n");
 	free(text);
 	assert_int_equal(stat(secrets, &st), 0);

@@ -157,7 +157,7 @@ static void macros_are_replaced_or_pause(void **state UNUSED)
 		{URL("http://h.example/{$R:\"a\"}"), "enabled", "false", "the value of {$R} is unknown"},
 		{URL("{$GLOBAL}/x"), "http", "https://replace-the-macro.invalid/x", "Paused: 1 monitor: h: W"},
 		{URL("http://h.example:{$GLOBAL}/"), "enabled", "false", ""},
-		{URL("http://me:{$SECRET}@h.example/"), "enabled", "none", "h-w-password # password of h: W; not in the input"},
+		{URL("http://me:{$SECRET}@h.example/"), "enabled", "none", "h-w-password # 'password of h: W; not in the input'"},
 		{STEP("required: '{$GLOBAL}'"), "enabled", "false", ""},
 		{STEP("status_codes: '{$GLOBAL}'"), "enabled", "false", ""},
 		{STEP("query_fields: [{name: q, value: '{$GLOBAL}'}]"), "enabled", "false", ""},
