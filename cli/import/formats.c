@@ -37,6 +37,7 @@ struct import *import_new(const char *format, const struct import_options *optio
 		im = mem_alloc(sizeof(*im));
 		im->format = formats[i];
 		im->options = *options;
+		im->anchored = json_object();
 		im->defaults = json_object();
 		im->monitors = json_array();
 		im->objects = json_object();
@@ -72,6 +73,7 @@ void import_free(struct import *im)
 	}
 	for (size_t i = 0; i < im->n_commands; i++)
 		free(im->command[i]);
+	json_decref(im->anchored);
 	json_decref(im->defaults);
 	json_decref(im->monitors);
 	json_decref(im->objects);
@@ -135,8 +137,8 @@ int import_read(struct import *im, const char *path, FILE *err)
 		return -1;
 	if (tables && strcmp(path, "-") != 0 && import_is_sqlite(path))
 		return add_document(im, path, import_load_sqlite(path, tables, err), err);
-	return add_document(
-		im, strcmp(path, "-") == 0 ? "standard input" : path, import_load(path, err), err);
+	return add_document(im, strcmp(path, "-") == 0 ? "standard input" : path,
+		import_load(path, im->anchored, err), err);
 }
 
 bool import_has_server(const struct import *im)
@@ -155,7 +157,7 @@ int import_read_server(struct import *im, const struct import_server *server, FI
 
 int import_read_text(struct import *im, const char *name, const char *bytes, size_t size, FILE *err)
 {
-	return add_document(im, name, import_parse(name, bytes, size, err), err);
+	return add_document(im, name, import_parse(name, bytes, size, im->anchored, err), err);
 }
 
 const json_t *import_document(const struct import *im, size_t *at, const char *kind)

@@ -458,18 +458,35 @@ static const char *recognize(const json_t *root)
 	return json_is_object(json_object_get(root, "alerting")) ? "config" : NULL;
 }
 
-static void convert_file(struct import *im, const json_t *written, const json_t *alerting)
+/* WRITTEN with the values of its variables, and without the blocks that exist only for their
+ * anchors; a new reference. UNSET gets the variables of the parts that are converted. */
+static json_t *expand_file(const struct import *im, const json_t *written, json_t *unset)
 {
-	bool missing = false;
-	json_t *root = gatus_expand(written, &missing), *one;
+	json_t *root = json_object(), *value;
+	const char *name;
+
+	json_object_foreach ((json_t *)(uintptr_t)written, name, value) {
+		const struct import_field *row = root_fields;
+
+		while (row->name && strcmp(row->name, name) != 0)
+			row++;
+		bool is_converted = row->note || row->convert == convert_window;
+
+		if (row->name || !json_object_get(im->anchored, name))
+			json_object_set_new(
+				root, name, gatus_expand(value, is_converted ? unset : NULL));
+	}
+	return root;
+}
+
+static void convert_file(
+	struct import *im, const json_t *written, const json_t *alerting, json_t *unset)
+{
+	json_t *root = expand_file(im, written, unset), *one;
 	size_t i;
 
 	import_begin(im, root, "the configuration");
 	import_fields(im, root, "", root_fields);
-	if (missing)
-		import_report_field(im, IMPORT_IMPOSSIBLE, "$...", NULL,
-			"environment variables that are not set here stay as they are written; run "
-			"the import where Gatus has them");
 	import_end_other(im);
 	json_array_foreach (json_object_get(root, "endpoints"), i, one)
 		convert_endpoint(im, one, alerting);
@@ -484,14 +501,16 @@ static void convert_file(struct import *im, const json_t *written, const json_t 
 
 static const char *convert(struct import *im)
 {
-	json_t *alerting = json_object();
+	json_t *alerting = json_object(), *unset = json_object();
 	const json_t *root;
 	size_t at = 0;
 
 	while ((root = import_document(im, &at, "config")))
 		json_object_update(alerting, json_object_get(root, "alerting"));
 	for (at = 0; (root = import_document(im, &at, "config"));)
-		convert_file(im, root, alerting);
+		convert_file(im, root, alerting, unset);
+	gatus_report_unset(im, unset);
+	json_decref(unset);
 	json_decref(alerting);
 	return im->n_found > 0 ? NULL : "no endpoint was found; accepted: config.yaml of Gatus";
 }

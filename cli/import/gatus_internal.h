@@ -14,9 +14,10 @@ struct gatus_condition {
 #define GATUS_ANY_RESPONSE "(?s)."
 
 /* ---- gatus_variable.c */
-/* A copy of VALUE with the variables in all its texts replaced. Sets *MISSING if one was not
- * set. */
-json_t *gatus_expand(const json_t *value, bool *missing);
+/* A copy of VALUE with the variables in all its texts replaced. Adds the names of those that
+ * are not set to the object UNSET, which may be NULL. */
+json_t *gatus_expand(const json_t *value, json_t *unset);
+void gatus_report_unset(struct import *im, json_t *unset);
 /* TEXT with VALUE instead of each PLACE. The caller frees it. */
 char *gatus_replaced(const char *text, const char *place, const char *value);
 

@@ -88,10 +88,11 @@ struct buf;
 /* Reads PATH ("-": standard input) into BYTES, which the caller clears in any case, and sets NAME
  * for messages. Returns 0, or -1 after printing the error to ERR. */
 int import_read_bytes(const char *path, const char **name, struct buf *bytes, FILE *err);
-/* Returns the content of a file, a new reference, or NULL after printing an error to ERR. */
-json_t *import_load(const char *path, FILE *err);
+/* Returns the content of a file, a new reference, or NULL after printing an error to ERR. Adds its
+ * top-level keys with YAML anchors to ANCHORED, which may be NULL. */
+json_t *import_load(const char *path, json_t *anchored, FILE *err);
 /* The same of SIZE bytes in memory. */
-json_t *import_parse(const char *name, const char *bytes, size_t size, FILE *err);
+json_t *import_parse(const char *name, const char *bytes, size_t size, json_t *anchored, FILE *err);
 
 /* ---- sqlite.c */
 /* Whether PATH is a regular file that begins like an SQLite database. */
@@ -150,6 +151,8 @@ void import_print_names(const json_t *names, FILE *out, int names_max);
 /* ---- summary.c: the first screen of the report */
 /* Counts the object NAME as not imported. KIND is a noun with a regular plural: "trigger". */
 void import_lose(struct import *im, const char *kind, const char *name);
+/* "a, b and 7 more" for the items of a list, or the keys of an object. The caller frees it. */
+char *import_brief_list(json_t *names);
 /* Adds a sentence about a step or a difference that every user must know. Equal ones are printed
  * once. */
 void import_remark(struct import *im, const char *format, ...) PRINTF_LIKE(2, 3);
@@ -191,6 +194,7 @@ struct import {
 	struct import_options options;
 	struct import_document *document;
 	size_t n_documents;
+	json_t *anchored; /* a set: the top-level keys of all documents that have YAML anchors */
 
 	json_t *defaults; /* the defaults of all monitors; no value is an object */
 	json_t *monitors;

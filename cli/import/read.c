@@ -35,7 +35,8 @@ static const char *wrong_format_error(const char *text)
 }
 
 /* ERR may be NULL. */
-static json_t *parse_yaml(const char *name, const char *text, size_t size, FILE *err)
+static json_t *parse_yaml(
+	const char *name, const char *text, size_t size, json_t *anchored, FILE *err)
 {
 	struct yaml_error error;
 	struct yaml_doc *doc;
@@ -47,18 +48,22 @@ static json_t *parse_yaml(const char *name, const char *text, size_t size, FILE 
 		return NULL;
 	}
 	root = json_incref(yaml_root(doc));
+	if (anchored)
+		yaml_anchored_keys(doc, anchored);
 	yaml_doc_free(doc);
 	return root;
 }
 
-static json_t *parse_json(const char *name, const char *text, size_t size, FILE *err)
+static json_t *parse_json(
+	const char *name, const char *text, size_t size, json_t *anchored, FILE *err)
 {
 	json_error_t error;
 	json_t *root = json_loadb(text, size, JSON_REJECT_DUPLICATES, &error);
 	char *near;
 
 	if (!root && json_error_code(&error) != json_error_duplicate_key)
-		root = parse_yaml(name, text, size, NULL); /* its flow style begins like JSON */
+		root = parse_yaml(
+			name, text, size, anchored, NULL); /* its flow style begins like JSON */
 	if (root)
 		return root;
 	if ((near = strstr(error.text, " near '"))) /* it may be a credential */
@@ -69,7 +74,7 @@ static json_t *parse_json(const char *name, const char *text, size_t size, FILE 
 }
 
 /* Returns the value of the whole text, a new reference, or NULL after printing an error. */
-static json_t *parse(const char *name, const char *text, size_t size, FILE *err)
+static json_t *parse(const char *name, const char *text, size_t size, json_t *anchored, FILE *err)
 {
 	const char *first = text + strspn(text, " \t\r\n"), *other = wrong_format_error(text);
 
@@ -77,11 +82,11 @@ static json_t *parse(const char *name, const char *text, size_t size, FILE *err)
 		text_printf(err, "%s: %s\n", name, other);
 		return NULL;
 	}
-	return *first == '{' || *first == '[' ? parse_json(name, text, size, err)
-					      : parse_yaml(name, text, size, err);
+	return *first == '{' || *first == '[' ? parse_json(name, text, size, anchored, err)
+					      : parse_yaml(name, text, size, anchored, err);
 }
 
-json_t *import_parse(const char *name, const char *bytes, size_t size, FILE *err)
+json_t *import_parse(const char *name, const char *bytes, size_t size, json_t *anchored, FILE *err)
 {
 	const char *why;
 	size_t n;
@@ -92,7 +97,7 @@ json_t *import_parse(const char *name, const char *bytes, size_t size, FILE *err
 		text_printf(err, "%s: %s\n", name, why);
 		return NULL;
 	}
-	root = parse(name, text, n, err);
+	root = parse(name, text, n, anchored, err);
 	free(text);
 	return root;
 }
@@ -112,14 +117,14 @@ int import_read_bytes(const char *path, const char **name, struct buf *bytes, FI
 	return rc == -1 ? -1 : 0;
 }
 
-json_t *import_load(const char *path, FILE *err)
+json_t *import_load(const char *path, json_t *anchored, FILE *err)
 {
 	json_t *root = NULL;
 	const char *name;
 	struct buf bytes;
 
 	if (import_read_bytes(path, &name, &bytes, err) == 0)
-		root = import_parse(name, buf_text(&bytes), bytes.size_bytes, err);
+		root = import_parse(name, buf_text(&bytes), bytes.size_bytes, anchored, err);
 	buf_clear(&bytes);
 	return root;
 }

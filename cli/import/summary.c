@@ -56,8 +56,7 @@ void import_offer(struct import *im, const char *command, const char *format, ..
 
 /* ---- lists of names */
 
-/* "a, b and 7 more" for the items of a list, or the keys of an object. The caller frees it. */
-static char *brief_list(json_t *names)
+char *import_brief_list(json_t *names)
 {
 	size_t n = json_array_size(names) + json_object_size(names), shown = 0;
 	void *at = json_object_iter(names);
@@ -122,7 +121,7 @@ static void print_paragraph(FILE *out, const char **title, const char *format, .
 static void print_names(FILE *out, const char **title, const char *kind, json_t *names)
 {
 	size_t n = json_array_size(names) + json_object_size(names);
-	char *list = brief_list(names);
+	char *list = import_brief_list(names);
 
 	if (n > 0)
 		print_paragraph(out, title, "%zu %s%s: %s", n, kind, PLURAL_S(n), list);
@@ -190,7 +189,7 @@ static void print_losses(const struct import *im, FILE *out)
 static void print_private(const struct import_private *p, FILE *out)
 {
 	const char *title = "Change:";
-	char *local = brief_list(p->local);
+	char *local = import_brief_list(p->local);
 
 	if (*local)
 		print_paragraph(out, &title,

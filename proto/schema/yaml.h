@@ -45,6 +45,8 @@ void yaml_doc_free(
 /* The value of the whole document, borrowed. */
 json_t *yaml_root(struct yaml_doc *doc);
 const char *yaml_name(const struct yaml_doc *doc);
+/* Adds the top-level keys whose values have an anchor, at any depth, to the object KEYS. */
+void yaml_anchored_keys(const struct yaml_doc *doc, json_t *keys);
 /* Finds the position of the value at PATH ("monitors[3].expect.status") or, if that is missing,
  * of its nearest existing parent. */
 void yaml_position(const struct yaml_doc *doc, const char *path, int *line, int *column);

@@ -14,7 +14,8 @@
 struct mark {
 	char *key; /* NULL: the value is an item of a list */
 	int line, column;
-	int height; /* number of nested levels, including this one */
+	int height;      /* number of nested levels, including this one */
+	bool has_anchor; /* on the value, or within it */
 	struct mark **child;
 	size_t n;
 	size_t room;       /* room of `child`; 0: the children belong to another mark */

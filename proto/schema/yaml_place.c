@@ -58,6 +58,13 @@ const char *yaml_name(const struct yaml_doc *doc)
 	return doc->name;
 }
 
+void yaml_anchored_keys(const struct yaml_doc *doc, json_t *keys)
+{
+	for (size_t i = 0; doc->top && i < doc->top->n; i++)
+		if (doc->top->child[i]->key && doc->top->child[i]->has_anchor)
+			json_object_set_new(keys, doc->top->child[i]->key, json_null());
+}
+
 /* Finds the child whose key is at the beginning of PATH. Keys may contain dots, so the longest one
  * is used. Moves *PATH behind the key. */
 static const struct mark *step(const struct mark *mark, const char **path)

@@ -267,9 +267,12 @@ int yaml_read_value(struct reader *r, int depth, json_t **out, struct mark *mark
 		return yaml_fail_here(r, "tags (!name) are not supported");
 	name = mem_strdup(anchor); /* copied, because reading the value replaces the event */
 	error = tag ? read_tagged(r, tag, depth, out, mark) : read_untagged(r, depth, out, mark);
-	for (size_t i = 0; i < mark->n; i++)
+	mark->has_anchor = name != NULL;
+	for (size_t i = 0; i < mark->n; i++) {
 		if (mark->height <= mark->child[i]->height)
 			mark->height = mark->child[i]->height + 1;
+		mark->has_anchor |= mark->child[i]->has_anchor;
+	}
 	if (error == 0 && name != NULL)
 		yaml_set_anchor(r, name, *out, mark, r->nodes - before);
 	free(name);

@@ -167,11 +167,41 @@ static void variables_have_their_values(void **state UNUSED)
 	ran_free(&r);
 }
 
+static void the_first_screen_names_unset_variables(void **state UNUSED)
+{
+	unsetenv("SHOP_URL");
+	unsetenv("API_URL");
+	struct ran r = import_text("gatus",
+		"alerting: {slack: {webhook-url: '${NOT_IMPORTED}'}}\n"
+		"endpoints: [{name: a, url: '${SHOP_URL}'}, {name: b, url: $API_URL}, {name: c, url: '${SHOP_URL}'}]");
+
+	*strstr(r.err, "---- Details") = '\0';
+	assert_contains(r.err, "These variables are not set: SHOP_URL, API_URL. ");
+	ran_free(&r);
+}
+
+static void blocks_for_anchors_are_not_reported(void **state UNUSED)
+{
+	struct ran r = import_text("gatus",
+		"shared: &shared {interval: 5m}\n"
+		"nested: {checks: &checks ['[STATUS] == 200']}\n"
+		"mistyped: {interval: 5m}\n"
+		"endpoints: [&first {<<: *shared, name: a, url: 'http://a.example/', conditions: *checks}]");
+
+	assert_contains(r.out, "interval: 5m");
+	assert_lacks(r.err, "shared");
+	assert_lacks(r.err, "nested");
+	assert_contains(r.err, "  mistyped\n      unknown field");
+	ran_free(&r);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(endpoints_keep_their_meaning),
 		cmocka_unit_test(variables_have_their_values),
+		cmocka_unit_test(the_first_screen_names_unset_variables),
+		cmocka_unit_test(blocks_for_anchors_are_not_reported),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -308,12 +308,14 @@ static void no_field_becomes_a_command(void **state UNUSED)
 			char *path = mem_printf(CORPUS "%s", samples[i].files[k]);
 
 			assert_int_equal(
-				json_array_append_new(t.documents, import_load(path, stderr)), 0);
+				json_array_append_new(t.documents, import_load(path, NULL, stderr)),
+				0);
 			free(path);
 		}
 		if (more)
-			assert_int_equal(json_array_append_new(t.documents,
-						 import_parse("more", more, strlen(more), stderr)),
+			assert_int_equal(
+				json_array_append_new(t.documents,
+					import_parse("more", more, strlen(more), NULL, stderr)),
 				0);
 		vary(&t, t.documents);
 		if (json_object_size(t.seen) == 0)
@@ -351,7 +353,7 @@ static void a_secret_keeps_its_value(void **state UNUSED)
 
 static void files_are_quoted_too(void **state UNUSED)
 {
-	json_t *documents = json_pack("[o]", import_load(CORPUS "gatus.yaml", stderr));
+	json_t *documents = json_pack("[o]", import_load(CORPUS "gatus.yaml", NULL, stderr));
 	struct import *im = import_documents("gatus", documents);
 	char *report, monitors[] = "-";
 	size_t size;
