@@ -114,7 +114,7 @@ void gatus_window(struct import *im, const char *field, const json_t *window, co
 					  .every = *days ? days : "day",
 					  .at = value_text(window, "start", "00:00"),
 					  .length = value_text(window, "duration", "1h"),
-					  .zone = value_text(window, "timezone", "UTC")});
+					  .zone = value_text(window, "timezone", NULL)});
 		import_report_field(im, IMPORT_MAPPED, field, NULL, "in a command below");
 	}
 	json_decref(monitors);

@@ -107,7 +107,8 @@ static const char *zone_of_window(struct import *im)
 	const char *zone = value_text(im->source, "timezone", "");
 
 	if (!*zone || text_same(zone, "SAME_AS_SERVER"))
-		zone = value_text(im->notes, "serverTimezone", im->options.zone);
+		zone = im->options.zone ? im->options.zone
+					: value_text(im->notes, "serverTimezone", NULL);
 	if (zone)
 		return import_is_zone(zone) ? zone : NULL;
 	import_report_field(im, IMPORT_APPROXIMATED, "maintenance: timezone", NULL,

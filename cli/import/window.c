@@ -133,6 +133,9 @@ void import_window(struct import *im, const struct import_window *w)
 	/* Quotes do not keep quorate from reading a name such as --url=… as its option. */
 	bool names_come_last = has_name_like_option(w->monitors);
 
+	if (w->zone && im->options.zone && !text_same(w->zone, im->options.zone))
+		import_remark(
+			im, "Windows that name a time zone of their own keep it, despite --zone.");
 	if (!names_come_last)
 		add_names(&line, " ", w->monitors);
 	add_scope(im, w, &line);

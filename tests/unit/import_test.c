@@ -321,6 +321,35 @@ static void no_output_replaces_an_input_or_another_output(void **state UNUSED)
 	file_remove(input);
 }
 
+#define KUMA_WINDOW(zone)                                                                                    \
+	"sqlite: {monitor: [{id: 1, name: a, type: ping, hostname: a.example}], "                            \
+	"setting: [{key: serverTimezone, value: '\"Europe/Berlin\"'}], "                                     \
+	"monitor_maintenance: [{maintenance_id: 1, monitor_id: 1}], "                                        \
+	"maintenance: [{id: 1, title: w, strategy: cron, cron: '0 2 * * *', duration: 3600, timezone: " zone \
+	"}]}"
+#define GATUS_WINDOW(more)                                                                         \
+	"endpoints: [{name: a, url: 'icmp://a.example'}]\nmaintenance: {start: '02:00'" more "}"
+
+static void the_option_zone_wins_over_that_of_the_system(void **state UNUSED)
+{
+	static const char *const rows[][3] = {
+		{"uptime-kuma", KUMA_WINDOW("SAME_AS_SERVER"), "--zone Asia/Tokyo"},
+		{"uptime-kuma", KUMA_WINDOW("Europe/Paris"), "--zone Europe/Paris"},
+		{"gatus", GATUS_WINDOW(""), "--zone Asia/Tokyo"},
+		{"gatus", GATUS_WINDOW(", timezone: Europe/Paris"), "--zone Europe/Paris"}};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		char *input = file_with(rows[i][1]);
+		struct ran r = run("import", rows[i][0], input, "--zone", "Asia/Tokyo");
+
+		assert_contains(r.err, rows[i][2]);
+		assert_int_equal(strstr(r.err, "despite --zone") != NULL,
+			strstr(rows[i][2], "Paris") != NULL);
+		ran_free(&r);
+		file_remove(input);
+	}
+}
+
 static void json_is_a_form_too(void **state UNUSED)
 {
 	char *input = file_with(MONITOR(""));
@@ -389,6 +418,7 @@ int main(void)
 		cmocka_unit_test(other_values_stay_where_they_are),
 		cmocka_unit_test(results_go_to_files),
 		cmocka_unit_test(no_output_replaces_an_input_or_another_output),
+		cmocka_unit_test(the_option_zone_wins_over_that_of_the_system),
 		cmocka_unit_test(json_is_a_form_too),
 		cmocka_unit_test(what_apply_would_not_take_is_divided),
 	};
