@@ -11,6 +11,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -20,6 +21,7 @@
 /* On a terminal, a list of monitor names is truncated after this many. */
 #define NAMES_MAX  10
 #define TOKEN_SIZE 1024
+#define LINKS_MAX  40 /* in a row, as in Linux */
 
 /* Closes FILE. Returns CLI_OK, or the exit status after printing an error. */
 static int close_file(struct cli *cli, FILE *file, const char *path)
@@ -120,6 +122,23 @@ static char *resolve_directory(const char *path)
 	return resolved;
 }
 
+/* The file that writing to PATH would create, which a dangling link names. The caller frees it. */
+static char *resolve_new_file(const char *path)
+{
+	char *file = resolve_directory(path), target[PATH_MAX];
+	ssize_t n;
+
+	for (int i = 0; i < LINKS_MAX && (n = readlink(file, target, sizeof(target))) > 0; i++) {
+		int directory_bytes = *target == '/' ? 0 : (int)(strrchr(file, '/') + 1 - file);
+		char *next = mem_printf("%.*s%.*s", directory_bytes, file, (int)n, target);
+
+		free(file);
+		file = resolve_directory(next);
+		free(next);
+	}
+	return file;
+}
+
 /* A device such as /dev/null can take several outputs. */
 static bool is_same_file(const char *a, const char *b)
 {
@@ -130,7 +149,7 @@ static bool is_same_file(const char *a, const char *b)
 	if (stat(a, &one) == 0 && stat(b, &other) == 0)
 		return S_ISREG(one.st_mode) && one.st_dev == other.st_dev &&
 		       one.st_ino == other.st_ino;
-	char *first = resolve_directory(a), *second = resolve_directory(b);
+	char *first = resolve_new_file(a), *second = resolve_new_file(b);
 	bool is_same = strcmp(first, second) == 0;
 
 	free(first);

@@ -285,13 +285,17 @@ static void no_output_replaces_an_input_or_another_output(void **state UNUSED)
 {
 	char *input = file_with(MONITOR("")), *link = mem_printf("%s.link", input);
 	char *other = mem_printf("%s.other", input), *before = read_page(input);
-	char *respelled = mem_printf("/.%s", other);
+	char *respelled = mem_printf("/.%s", other), *dangling = mem_printf("%s.dangling", input),
+	     *chain = mem_printf("%s.chain", input);
 	const char *rows[][4] = {{"-o", input, "--report", other}, {"-o", link, "--report", other},
 		{"--report", input, "-o", other}, {"-o", other, "--report", other},
 		{"--secrets", other, "-o", other}, {"--secrets", other, "--report", other},
-		{"-o", other, "--report", respelled}};
+		{"-o", other, "--report", respelled}, {"-o", dangling, "--secrets", other},
+		{"--report", chain, "--secrets", other}, {"-o", dangling, "--report", chain}};
 
 	assert_int_equal(symlink(input, link), 0);
+	assert_int_equal(symlink(strrchr(other, '/') + 1, dangling), 0);
+	assert_int_equal(symlink(dangling, chain), 0);
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		struct ran r = run("import", "mackerel", input, rows[i][0], rows[i][1], rows[i][2],
 			rows[i][3]);
@@ -314,6 +318,10 @@ static void no_output_replaces_an_input_or_another_output(void **state UNUSED)
 	assert_int_equal(access(other, F_OK), -1);
 	ran_free(&r);
 	unlink(link);
+	unlink(dangling);
+	unlink(chain);
+	free(dangling);
+	free(chain);
 	free(link);
 	free(respelled);
 	free(other);
