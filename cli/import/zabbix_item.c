@@ -123,23 +123,45 @@ static void set_number(struct import *im, const char *path, const char *text, co
 
 /* ---- ping */
 
+static void set_packets(struct import *im, const char *key)
+{
+	char *packets = parameter(im, key, 1), *gap = parameter(im, key, 2);
+
+	set_number(im, "request.packets", packets, "");
+	set_number(im, "request.packet_interval", gap, "ms");
+	free(packets);
+	free(gap);
+}
+
+/* icmppingretry[TARGET,RETRIES,BACKOFF,…] succeeds if the first packet or a retry returns. */
+static void set_retries(struct import *im, const char *key)
+{
+	char *retries = parameter(im, key, 1);
+	double n = *retries ? zabbix_number(im, retries) : 1;
+
+	if (n >= 0)
+		import_set(im, "request.packets", json_integer((json_int_t)n + 1));
+	import_report_field(im, IMPORT_APPROXIMATED, "key: icmppingretry", "request.packets",
+		"each check sends the first packet and all retries, without a backoff");
+	free(retries);
+}
+
 static void make_ping(struct import *im, const char *key)
 {
-	char *host = host_parameter(im, key, 0), *packets = parameter(im, key, 1),
-	     *gap = parameter(im, key, 2), *size = parameter(im, key, 3),
+	char *host = host_parameter(im, key, 0), *size = parameter(im, key, 3),
 	     *packet_timeout = parameter(im, key, 4);
 
 	import_map(im, "key", "ping",
 		json_string(zabbix_pause_for_macro(im, host) ? ZABBIX_UNKNOWN_HOST : host));
-	set_number(im, "request.packets", packets, "");
-	set_number(im, "request.packet_interval", gap, "ms");
+	if (strncmp(key, "icmppingretry", 13) == 0)
+		set_retries(im, key);
+	else
+		set_packets(im, key);
 	set_number(im, "request.size", size, "");
 	if (*packet_timeout)
 		import_report_field(im, IMPORT_IMPOSSIBLE, "key: icmpping", NULL,
 			"a packet has no timeout of its own; expect.rtt has thresholds");
 	free(host);
-	free(packets);
-	free(gap);
 	free(size);
 	free(packet_timeout);
 }

@@ -103,6 +103,16 @@ static const struct import_case cases[] = {
 		"  service: shop\n",
 		{"5 found, 4 written, 1 not possible", "items.type: ZABBIX_PASSIVE\n",
 			"the host's other ping monitor measures it"}},
+	/* The parameters after the target are retries and a backoff, not packets and their gap. */
+	{HOST("    items:\n"
+	      "    - {name: A, type: SIMPLE, key: 'icmppingretry[192.0.2.1,3,2,64]'}\n"
+	      "    - {name: B, type: SIMPLE, key: 'icmppingretry[192.0.2.2,0]'}\n"
+	      "    - {name: C, type: SIMPLE, key: icmppingretry}\n"),
+		"monitors:\n"
+		"- name: 'shop: A'\n  ping: 192.0.2.1\n  service: shop\n  request:\n    packets: 4\n    size: 64\n"
+		"- name: 'shop: B'\n  ping: 192.0.2.2\n  service: shop\n  request:\n    packets: 1\n"
+		"- name: 'shop: C'\n  ping: shop.example.com\n  service: shop\n  request:\n    packets: 2\n",
+		{"without a backoff"}},
 	/* A disabled item must not pause the monitor of an enabled one. */
 	{HOST("    items:\n"
 	      "    - {name: Loss, type: SIMPLE, key: icmppingloss, status: DISABLED}\n"
