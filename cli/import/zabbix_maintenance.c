@@ -22,37 +22,49 @@ static int64_t number_in(const json_t *object, const char *name)
 	return number >= 0 && number < 1e11 ? (int64_t)number : 0;
 }
 
-static bool is_member(const json_t *host, const char *group)
+/* Adds the monitor NAME to the set of INDEX whose key is the first N bytes of KEY. */
+static void add_to_set(json_t *index, const char *key, size_t n, const char *name)
 {
-	const json_t *one;
-	size_t i;
+	if (!json_object_getn(index, key, n))
+		json_object_setn_new(index, key, n, json_object());
+	json_object_set_new(json_object_getn(index, key, n), name, json_null());
+}
 
-	json_array_foreach (json_object_get(host, "groups"), i, one)
-		if (zabbix_is_in_group(member_text_or_empty(one, "name"), group))
-			return true;
-	return false;
+/* The names of monitors as sets: {"hosts": {HOST: SET}, "groups": {GROUP: SET}}; a new reference. A
+ * group has the monitors of the groups that are nested in it, too. */
+static json_t *index_monitors(const struct zabbix *z)
+{
+	json_t *hosts = json_object(), *groups = json_object(), *record, *one;
+	size_t i, k;
+
+	json_array_foreach (z->made, i, record) {
+		const char *name = value_text(record, "monitor.name", ""),
+			   *host = value_text(record, "host.host", "");
+
+		add_to_set(hosts, host, strlen(host), name);
+		json_array_foreach (value_at(record, "host.groups"), k, one) {
+			const char *group = member_text_or_empty(one, "name");
+
+			for (const char *end = group; (end = strchr(end, '/')); end++)
+				add_to_set(groups, group, (size_t)(end - group), name);
+			add_to_set(groups, group, strlen(group), name);
+		}
+	}
+	return json_pack("{s:o, s:o}", "hosts", hosts, "groups", groups);
 }
 
 /* The names of the monitors that MAINTENANCE covers, as keys; a new reference. */
-static json_t *monitors_in(const struct zabbix *z, const json_t *maintenance)
+static json_t *monitors_in(const json_t *index, const json_t *maintenance)
 {
-	json_t *names = json_object(), *hosts = json_object(), *record, *one;
-	size_t i, k;
+	static const char *const lists[][2] = {{"hosts", "host"}, {"groups", "name"}};
+	json_t *names = json_object(), *one;
+	size_t i;
 
-	json_array_foreach (json_object_get(maintenance, "hosts"), i, one)
-		json_object_set(hosts, member_text_or_empty(one, "host"), one);
-	json_array_foreach (z->made, i, record) {
-		const json_t *host = json_object_get(record, "host");
-		bool is_covered =
-			json_object_get(hosts, member_text_or_empty(host, "host")) != NULL;
-
-		json_array_foreach (json_object_get(maintenance, "groups"), k, one)
-			is_covered |= is_member(host, member_text_or_empty(one, "name"));
-		if (is_covered)
-			json_object_set_new(
-				names, value_text(record, "monitor.name", ""), json_null());
-	}
-	json_decref(hosts);
+	for (size_t k = 0; k < ARRAY_LEN(lists); k++)
+		json_array_foreach (json_object_get(maintenance, lists[k][0]), i, one)
+			json_object_update(
+				names, json_object_get(json_object_get(index, lists[k][0]),
+					       member_text_or_empty(one, lists[k][1])));
 	return names;
 }
 
@@ -88,12 +100,12 @@ static void add_single_period(
 	w.start_s = start_s > w.start_s ? start_s : w.start_s;
 	end_s = end_s < w.until_s ? end_s : w.until_s;
 	w.minutes = (end_s - w.start_s) / 60;
-	bool is_over = w.minutes <= 0 || end_s * 1000 <= clock_wall_ms();
+	bool has_ended = w.minutes <= 0 || end_s * 1000 <= clock_wall_ms();
 
-	if (!is_over)
+	if (!has_ended)
 		import_window_of(im, w, names);
 	import_report_field(
-		im, IMPORT_MAPPED, "maintenance", NULL, is_over ? "it is over" : "in a command");
+		im, IMPORT_MAPPED, "maintenance", NULL, has_ended ? "it is over" : "in a command");
 }
 
 /* Returns false if PERIOD does not fit. */
@@ -125,6 +137,11 @@ static bool add_period(struct import *im, const json_t *period, json_t *names)
 	return true;
 }
 
+static bool is_over(const json_t *maintenance)
+{
+	return number_in(maintenance, "active_till") * 1000 <= clock_wall_ms();
+}
+
 /* Returns why the current maintenance is not converted whole, or NULL. */
 static const char *convert_maintenance(struct import *im, json_t *names)
 {
@@ -132,7 +149,7 @@ static const char *convert_maintenance(struct import *im, json_t *names)
 	const json_t *period;
 	size_t i;
 
-	if (number_in(im->source, "active_till") * 1000 <= clock_wall_ms()) {
+	if (is_over(im->source)) {
 		import_report_field(im, IMPORT_MAPPED, "maintenance", NULL, "it is over");
 		return NULL;
 	}
@@ -150,11 +167,11 @@ static const char *convert_maintenance(struct import *im, json_t *names)
 
 void zabbix_maintenance(struct import *im, const json_t *export)
 {
-	const json_t *maintenance;
+	json_t *index = index_monitors(zabbix_of(im)), *maintenance;
 	size_t i;
 
 	json_array_foreach (json_object_get(export, "maintenances"), i, maintenance) {
-		json_t *names = monitors_in(zabbix_of(im), maintenance);
+		json_t *names = is_over(maintenance) ? NULL : monitors_in(index, maintenance);
 
 		import_begin(im, maintenance, value_text(maintenance, "name", "?"));
 		const char *why = convert_maintenance(im, names);
@@ -166,4 +183,5 @@ void zabbix_maintenance(struct import *im, const json_t *export)
 		import_end_other(im);
 		json_decref(names);
 	}
+	json_decref(index);
 }
