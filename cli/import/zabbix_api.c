@@ -1,168 +1,17 @@
 // SPDX-License-Identifier: MIT
-/*
- * Reads a running Zabbix through its JSON-RPC API, with methods that change nothing. Objects are
- * requested in batches, because Zabbix's frontend builds each response within PHP's memory limit.
- */
+/* What an import reads from a running Zabbix, with methods that change nothing. */
 #include "cli/import/zabbix_internal.h"
 
-#include "proto/base/dump.h"
+#include "cli/import/zabbix_rpc.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/nearest.h"
 #include "proto/base/text.h"
-#include "proto/http_request.h"
 
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define HOSTS_PER_REQUEST 100
-#define IDS_PER_REQUEST   1000
-#define RESPONSE_MAX_MIB  64
-#define TOTAL_MAX_MIB     512
-#define TIMEOUT_S         300L
-#define CONNECT_TIMEOUT_S 15L
-#define LEVELS_MAX        16 /* of templates, and of dependent items */
-#define ENDPOINT          "api_jsonrpc.php"
-
-struct session {
-	const struct import_server *server;
-	char *url;
-	CURL *curl;
-	int version; /* 600 is 6.0; 0: not known yet */
-	size_t total_bytes;
-	char *error; /* the first one; no request is made after it */
-	json_t *out;
-};
-
-/* ---- requests */
-
-PRINTF_LIKE(2, 3) static void fail(struct session *s, const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	if (!s->error)
-		s->error = mem_vprintf(format, args);
-	va_end(args);
-}
-
-/* Returns the parsed response, a new reference, or NULL. */
-static json_t *post(struct session *s, const char *body, bool has_bearer)
-{
-	struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/json-rpc");
-	struct http_response response = {0};
-	const char *location = NULL;
-	json_t *document = NULL;
-	long status = 0;
-
-	buf_init(&response.body, (size_t)RESPONSE_MAX_MIB << 20);
-	http_request_reset(s->curl, &(struct http_call){.url = s->url,
-					    .ca_file = s->server->ca_file,
-					    .trusts_ca_directory = true,
-					    .headers = headers,
-					    .body = body,
-					    .response = &response});
-	CURL_SET(s->curl, TIMEOUT, TIMEOUT_S);
-	CURL_SET(s->curl, CONNECTTIMEOUT, CONNECT_TIMEOUT_S);
-	if (has_bearer) {
-		CURL_SET(s->curl, HTTPAUTH, CURLAUTH_BEARER);
-		CURL_SET(s->curl, XOAUTH2_BEARER, s->server->token);
-	}
-	CURLcode code = curl_easy_perform(s->curl);
-
-	curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, &status);
-	curl_easy_getinfo(s->curl, CURLINFO_REDIRECT_URL, &location);
-	s->total_bytes += response.body.size_bytes;
-	if (code == CURLE_WRITE_ERROR || s->total_bytes > (size_t)TOTAL_MAX_MIB << 20)
-		fail(s, "the responses are too large; accepted: %d MiB each and %d MiB in all. --group selects fewer hosts",
-			RESPONSE_MAX_MIB, TOTAL_MAX_MIB);
-	else if (code != CURLE_OK)
-		fail(s, "%s%s", http_response_error(&response, code),
-			code == CURLE_PEER_FAILED_VERIFICATION ? "; --ca FILE names a private CA"
-							       : "");
-	else if (location)
-		fail(s, "it redirects to %s; the token is sent only to the URL that you name",
-			location);
-	else if (status != 200 || !(document = json_loads(buf_text(&response.body), 0, NULL)))
-		fail(s, "status %ld without a response of the API; accepted: the URL of Zabbix's frontend, such as https://HOST/zabbix/",
-			status);
-	buf_clear(&response.body);
-	curl_slist_free_all(headers);
-	return document;
-}
-
-/* Takes ownership of PARAMETERS. Returns the result, a new reference, or NULL. */
-static json_t *call(struct session *s, const char *method, json_t *parameters)
-{
-	/* Apache withholds the header from PHP by default, but version 7.2 has no other way. */
-	bool has_bearer = s->version >= 702;
-	json_t *request = json_pack("{s:s, s:i, s:s, s:o}", "jsonrpc", "2.0", "id", 1, "method",
-		method, "params", parameters);
-
-	if (s->version > 0 && !has_bearer)
-		json_object_set_new(request, "auth", json_string(s->server->token));
-	char *body = dump_json(request, JSON_COMPACT);
-	json_t *response = s->error ? NULL : post(s, body, has_bearer),
-	       *result = json_incref(json_object_get(response, "result"));
-
-	if (!result)
-		fail(s, "%s: %s", method,
-			value_text(response, "error.data", "the response has no result"));
-	mem_free_secret(body);
-	json_decref(request);
-	json_decref(response);
-	return result;
-}
-
-/* PARAMETERS is JSON, with ' in place of ". Returns a new reference. */
-static json_t *parameters_of(const char *parameters)
-{
-	char *text = mem_strdup(parameters);
-
-	for (char *c = text; (c = strchr(c, '\''));)
-		*c = '"';
-	json_t *parsed = json_loads(text, 0, NULL);
-
-	ensure(parsed);
-	free(text);
-	return parsed;
-}
-
-/* Appends RESULT to the list NAME of the output. Takes ownership of RESULT. */
-static void keep(struct session *s, const char *name, json_t *result)
-{
-	json_array_extend(member_or_add(s->out, name, json_array), result);
-	json_decref(result);
-}
-
-struct query {
-	const char *method, *parameters;
-	const char *selector; /* the parameter for the ids; or, with IS_FILTER, the field */
-	bool is_filter;
-};
-
-/* The objects that Q gives for IDS, a new reference. */
-static json_t *get_by_ids(struct session *s, const struct query *q, const json_t *ids)
-{
-	size_t step = text_same(q->selector, "hostids") ? HOSTS_PER_REQUEST : IDS_PER_REQUEST;
-	json_t *all = json_array();
-
-	for (size_t first = 0; first < json_array_size(ids) && !s->error; first += step) {
-		json_t *parameters = parameters_of(q->parameters), *some = json_array();
-
-		for (size_t i = first; i < first + step; i++)
-			json_array_append(some, json_array_get(ids, i));
-		json_object_set_new(q->is_filter ? member_or_add(parameters, "filter", json_object)
-						 : parameters,
-			q->selector, some);
-		json_t *result = call(s, q->method, parameters);
-
-		json_array_extend(all, result);
-		json_decref(result);
-	}
-	return all;
-}
+#define LEVELS_MAX 16 /* of templates, and of dependent items */
 
 /* Appends the member NAME of each of OBJECTS to IDS, unless SEEN has it. SEEN may be NULL. */
 static json_t *add_ids(json_t *ids, const json_t *objects, const char *name, json_t *seen)
@@ -180,38 +29,9 @@ static json_t *add_ids(json_t *ids, const json_t *objects, const char *name, jso
 	return ids;
 }
 
-/* ---- access */
-
-static void read_version(struct session *s)
-{
-	json_t *version = call(s, "apiinfo.version", json_object());
-	const char *text = value_text(version, "", "");
-	char *end;
-	long major = strtol(text, &end, 10), minor = *end == '.' ? strtol(end + 1, NULL, 10) : 0;
-
-	if (major < 6 || major > 99 || minor < 0 || minor > 99)
-		fail(s, "this is Zabbix %s; accepted: 6.0 or newer. An older version can export its hosts",
-			text);
-	else
-		s->version = (int)(major * 100 + minor);
-	json_decref(version);
-}
-
-/* Only a Super admin may read the settings of authentication. */
-static void require_super_admin(struct session *s)
-{
-	if (s->error)
-		return;
-	json_decref(
-		call(s, "authentication.get", parameters_of("{'output':['authentication_type']}")));
-	if (s->error)
-		mem_append(&s->error,
-			" The token must be that of a Super admin, because the API omits what others may not see.");
-}
-
 /* ---- hosts */
 
-static void reject_group(struct session *s, const char *name, const json_t *groups)
+static void reject_group(struct zabbix_rpc *s, const char *name, const json_t *groups)
 {
 	size_t n = json_array_size(groups);
 	const char **names = mem_array(n + 1, sizeof(*names));
@@ -219,15 +39,16 @@ static void reject_group(struct session *s, const char *name, const json_t *grou
 
 	for (size_t i = 0; i < n; i++)
 		names[i] = member_text_or_empty(json_array_get(groups, i), "name");
-	fail(s, "--group: there is no host group '%s'%s", name,
+	zabbix_rpc_fail(s, "--group: there is no host group '%s'%s", name,
 		nearest_hint(nearest_name(name, names, n), hint));
 	free(names);
 }
 
 /* The ids of the selected groups and of those nested in them, a new reference. */
-static json_t *selected_groups(struct session *s)
+static json_t *selected_groups(struct zabbix_rpc *s)
 {
-	json_t *groups = call(s, "hostgroup.get", parameters_of("{'output':['groupid','name']}")),
+	json_t *groups = zabbix_rpc_call(
+		       s, "hostgroup.get", zabbix_rpc_parameters("{'output':['groupid','name']}")),
 	       *ids = json_array(), *wanted, *group;
 	size_t i, k;
 
@@ -246,13 +67,13 @@ static json_t *selected_groups(struct session *s)
 }
 
 /* Returns the ids of the hosts to import, a new reference. */
-static json_t *select_hosts(struct session *s)
+static json_t *select_hosts(struct zabbix_rpc *s)
 {
-	json_t *parameters = parameters_of("{'output':['hostid']}");
+	json_t *parameters = zabbix_rpc_parameters("{'output':['hostid']}");
 
 	if (json_array_size(s->server->groups) > 0)
 		json_object_set_new(parameters, "groupids", selected_groups(s));
-	json_t *hosts = call(s, "host.get", parameters),
+	json_t *hosts = zabbix_rpc_call(s, "host.get", parameters),
 	       *ids = add_ids(json_array(), hosts, "hostid", NULL);
 
 	json_decref(hosts);
@@ -263,11 +84,11 @@ static json_t *select_hosts(struct session *s)
 	"'selectMacros':'extend','selectTags':['tag','value'],'selectParentTemplates':['templateid','host']"
 #define CHECKS "'filter':{'type':[3,19]}"
 
-static void read_hosts(struct session *s, const json_t *ids)
+static void read_hosts(struct zabbix_rpc *s, const json_t *ids)
 {
 	static const struct {
 		const char *name;
-		struct query query;
+		struct zabbix_query query;
 	} lists[] = {
 		{"items",
 			{"item.get",
@@ -296,24 +117,23 @@ static void read_hosts(struct session *s, const json_t *ids)
 		s->version >= 700 ? "'proxyid','proxy_groupid'" : "'proxy_hostid'",
 		s->version >= 602 ? "selectHostGroups" : "selectGroups");
 
-	keep(s, "hosts", get_by_ids(s, &(struct query){"host.get", host, "hostids", false}, ids));
+	zabbix_rpc_keep(s, "hosts",
+		zabbix_rpc_get(s, &(struct zabbix_query){"host.get", host, "hostids", false}, ids));
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
-		keep(s, lists[i].name, get_by_ids(s, &lists[i].query, ids));
+		zabbix_rpc_keep(s, lists[i].name, zabbix_rpc_get(s, &lists[i].query, ids));
 	free(host);
 }
 
 /* The checks of templates only show which template an inherited check comes from. */
-static void read_templates(struct session *s)
+static void read_templates(struct zabbix_rpc *s)
 {
-	static const struct query templates = {"template.get",
-					  "{'output':['templateid','host']," LINKS "}",
-					  "templateids", false},
-				  items = {"item.get",
-					  "{'output':['itemid','hostid','templateid']," CHECKS "}",
-					  "hostids", false},
-				  httptests = {"httptest.get",
-					  "{'output':['httptestid','hostid','templateid']}",
-					  "hostids", false};
+	static const struct zabbix_query
+		templates = {"template.get", "{'output':['templateid','host']," LINKS "}",
+			"templateids", false},
+		items = {"item.get", "{'output':['itemid','hostid','templateid']," CHECKS "}",
+			"hostids", false},
+		httptests = {"httptest.get", "{'output':['httptestid','hostid','templateid']}",
+			"hostids", false};
 	json_t *seen = json_object(), *level = json_incref(json_object_get(s->out, "hosts")), *one;
 	size_t i;
 
@@ -323,10 +143,10 @@ static void read_templates(struct session *s)
 		json_array_foreach (level, i, one)
 			add_ids(ids, json_object_get(one, "parentTemplates"), "templateid", seen);
 		json_decref(level);
-		level = get_by_ids(s, &templates, ids);
-		keep(s, "templates", json_incref(level));
-		keep(s, "template_items", get_by_ids(s, &items, ids));
-		keep(s, "template_httptests", get_by_ids(s, &httptests, ids));
+		level = zabbix_rpc_get(s, &templates, ids);
+		zabbix_rpc_keep(s, "templates", json_incref(level));
+		zabbix_rpc_keep(s, "template_items", zabbix_rpc_get(s, &items, ids));
+		zabbix_rpc_keep(s, "template_httptests", zabbix_rpc_get(s, &httptests, ids));
 		json_decref(ids);
 	}
 	json_decref(level);
@@ -334,23 +154,23 @@ static void read_templates(struct session *s)
 }
 
 /* An item of any host may be calculated from a selected check, so those of all hosts are read. */
-static void read_derived(struct session *s)
+static void read_derived(struct zabbix_rpc *s)
 {
 #define DERIVED "{'output':['itemid','hostid','type','key_','status','params','master_itemid']"
-	static const struct query calculated = {"item.get", DERIVED ",'filter':{'type':15}}",
-					  "hostids", false},
-				  dependent = {"item.get",
-					  DERIVED ",'selectPreprocessing':'extend'}",
-					  "master_itemid", true};
+	static const struct zabbix_query calculated = {"item.get", DERIVED ",'filter':{'type':15}}",
+						 "hostids", false},
+					 dependent = {"item.get",
+						 DERIVED ",'selectPreprocessing':'extend'}",
+						 "master_itemid", true};
 	json_t *hosts = add_ids(json_array(), json_object_get(s->out, "all_hosts"), "hostid", NULL),
-	       *level = get_by_ids(s, &calculated, hosts),
+	       *level = zabbix_rpc_get(s, &calculated, hosts),
 	       *ids = add_ids(json_array(), json_object_get(s->out, "items"), "itemid", NULL);
 
 	add_ids(ids, json_object_get(s->out, "web_items"), "itemid", NULL);
 	for (int depth = 0; depth < LEVELS_MAX; depth++) {
 		add_ids(ids, level, "itemid", NULL);
-		keep(s, "derived", level);
-		level = get_by_ids(s, &dependent, ids);
+		zabbix_rpc_keep(s, "derived", level);
+		level = zabbix_rpc_get(s, &dependent, ids);
 		json_array_clear(ids);
 	}
 	json_decref(level);
@@ -358,7 +178,7 @@ static void read_derived(struct session *s)
 	json_decref(hosts);
 }
 
-static void read_triggers(struct session *s)
+static void read_triggers(struct zabbix_rpc *s)
 {
 #define TRIGGER                                                                                             \
 	"{'output':['triggerid','description','expression','recovery_expression','priority','status'],"     \
@@ -370,83 +190,63 @@ static void read_triggers(struct session *s)
 
 	for (i = 0; i < ARRAY_LEN(lists); i++)
 		add_ids(ids, json_object_get(s->out, lists[i]), "itemid", NULL);
-	keep(s, "triggers",
-		get_by_ids(s, &(struct query){"trigger.get", TRIGGER, "itemids", false}, ids));
+	zabbix_rpc_keep(s, "triggers",
+		zabbix_rpc_get(
+			s, &(struct zabbix_query){"trigger.get", TRIGGER, "itemids", false}, ids));
 	add_ids(ids, json_object_get(s->out, "triggers"), "triggerid", seen);
 	json_array_clear(ids);
 	json_array_foreach (json_object_get(s->out, "triggers"), i, trigger)
 		add_ids(ids, json_object_get(trigger, "dependencies"), "triggerid", seen);
-	keep(s, "other_triggers",
-		get_by_ids(s, &(struct query){"trigger.get", TRIGGER, "triggerids", false}, ids));
+	zabbix_rpc_keep(s, "other_triggers",
+		zabbix_rpc_get(s,
+			&(struct zabbix_query){"trigger.get", TRIGGER, "triggerids", false}, ids));
 	json_decref(ids);
 	json_decref(seen);
 }
 
-static void read_settings(struct session *s, const json_t *host_ids)
+static void read_settings(struct zabbix_rpc *s, const json_t *host_ids)
 {
 	char *maintenance = mem_printf(
 		"{'output':'extend','selectHosts':['host'],'%s':['name'],'selectTimeperiods':'extend','selectTags':'extend'}",
 		s->version >= 602 ? "selectHostGroups" : "selectGroups");
-	json_t *count = parameters_of("{'countOutput':true}");
+	json_t *count = zabbix_rpc_parameters("{'countOutput':true}");
 
-	keep(s, "macros",
-		call(s, "usermacro.get", parameters_of("{'output':'extend','globalmacro':true}")));
-	keep(s, "maintenances", call(s, "maintenance.get", parameters_of(maintenance)));
-	keep(s, "proxies",
-		call(s, "proxy.get",
-			parameters_of(s->version >= 700 ? "{'output':['proxyid','name']}"
-							: "{'output':['proxyid','host']}")));
+	zabbix_rpc_keep(s, "macros",
+		zabbix_rpc_call(s, "usermacro.get",
+			zabbix_rpc_parameters("{'output':'extend','globalmacro':true}")));
+	zabbix_rpc_keep(s, "maintenances",
+		zabbix_rpc_call(s, "maintenance.get", zabbix_rpc_parameters(maintenance)));
+	zabbix_rpc_keep(s, "proxies",
+		zabbix_rpc_call(s, "proxy.get",
+			zabbix_rpc_parameters(s->version >= 700
+						      ? "{'output':['proxyid','name']}"
+						      : "{'output':['proxyid','host']}")));
 	if (s->version >= 700)
-		keep(s, "proxy_groups",
-			call(s, "proxygroup.get",
-				parameters_of("{'output':['proxy_groupid','name']}")));
+		zabbix_rpc_keep(s, "proxy_groups",
+			zabbix_rpc_call(s, "proxygroup.get",
+				zabbix_rpc_parameters("{'output':['proxy_groupid','name']}")));
 	json_object_set(count, "hostids", (json_t *)(uintptr_t)host_ids);
-	json_object_set_new(s->out, "item_count", call(s, "item.get", count));
+	json_object_set_new(s->out, "item_count", zabbix_rpc_call(s, "item.get", count));
 	free(maintenance);
-}
-
-/* The frontend's URL, or that of one of its pages, becomes that of the API. The caller frees it. */
-static char *endpoint_of(const char *url)
-{
-	size_t n = strcspn(url, "?#");
-
-	if (n > 4 && strncmp(url + n - 4, ".php", 4) == 0)
-		while (url[n - 1] != '/')
-			n--;
-	return mem_printf("%.*s%s" ENDPOINT, (int)n, url, url[n - 1] == '/' ? "" : "/");
 }
 
 json_t *zabbix_fetch(const struct import_server *server, FILE *err)
 {
-	struct session s = {
-		.server = server, .url = endpoint_of(server->url), .out = json_object()};
-	json_t *root = json_pack("{s:o}", "zabbix_api", s.out);
+	struct zabbix_rpc s;
 
-	s.curl = http_request_new(&(struct http_call){.url = s.url});
-	read_version(&s);
-	require_super_admin(&s);
+	zabbix_rpc_open(&s, server);
 	json_t *host_ids = select_hosts(&s);
 
-	keep(&s, "all_hosts", call(&s, "host.get", parameters_of("{'output':['hostid','host']}")));
+	zabbix_rpc_keep(&s, "all_hosts",
+		zabbix_rpc_call(
+			&s, "host.get", zabbix_rpc_parameters("{'output':['hostid','host']}")));
 	read_hosts(&s, host_ids);
 	read_templates(&s);
 	read_derived(&s);
 	read_triggers(&s);
 	read_settings(&s, host_ids);
-	if (s.error) {
-		char *message = mem_printf("%s: %s", s.url, s.error),
-		     *safe = import_without_keys(message);
-
-		text_print(err, safe);
-		fputc('\n', err);
-		json_decref(root);
-		root = NULL;
-		free(message);
-		free(safe);
-	}
-	curl_easy_cleanup(s.curl);
 	json_decref(host_ids);
-	free(s.error);
-	free(s.url);
-	return root;
+	json_t *responses = zabbix_rpc_close(&s, err);
+
+	return responses ? json_pack("{s:o}", "zabbix_api", responses) : NULL;
 }

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MIT
+/* Imports from recorded responses of Zabbix's API. tests/e2e/test_import_zabbix*.py have a real
+ * Zabbix. */
+#include "tests/unit/import_kit.h"
+
+#include "proto/base/mem.h"
+
+/* ---- access */
+
+#define RESULT(value) ANSWER("200", "{\"result\": " value "}")
+#define REFUSAL       ANSWER("200", "{\"error\": {\"data\": \"Not authorized.\"}}")
+
+/* Before 7.2, the token is in the body. */
+static void a_refusal_names_the_header_that_has_the_token(void **state UNUSED)
+{
+	static const char *const rows[][3] = {
+		{RESULT("\"7.0.9\""), REFUSAL}, {RESULT("\"7.4.1\""), REFUSAL}};
+	static struct recorded server;
+
+	setenv("ZABBIX_TOKEN", "0123", 1);
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		recorded_start(&server, rows[i]);
+		struct ran r = run("import", "zabbix", getenv("QUORATE_URL"));
+
+		recorded_stop(&server);
+		assert_int_equal(r.status, CLI_FAILED);
+		assert_contains(r.err, "must be that of a Super admin");
+		assert_int_equal(
+			strstr(server.request[1], "Authorization: Bearer") != NULL, i == 1);
+		assert_int_equal(
+			strstr(r.err, "may drop the header Authorization") != NULL, i == 1);
+		ran_free(&r);
+	}
+}
+
+/* ---- maintenance */
+
+static size_t n_lookups;
+
+/* Counts the work of an import, which consists of such calls. */
+json_t *json_object_get(const json_t *object, const char *key)
+{
+	n_lookups++;
+	return key ? json_object_getn(object, key, strlen(key)) : NULL;
+}
+
+/* Each of N hosts has a maintenance of its own, and one of its group. */
+static size_t lookups_for(int n)
+{
+	static const char times[] =
+		"active_till: '9000000000', timeperiods: [{timeperiod_type: '2', every: '1', period: '600'}]";
+	char *hosts = NULL, *items = NULL, *windows = NULL;
+
+	for (int i = 0; i < n; i++) {
+		mem_append(&hosts, "{hostid: '%d', host: h%d, groups: [{name: g%d/a}]},", i, i, i);
+		mem_append(&items,
+			"{hostid: '%d', name: P, type: '3', key_: 'icmpping[192.0.2.1]'},", i);
+		mem_append(&windows, "{hosts: [{host: h%d}], %s}, {groups: [{name: g%d}], %s},", i,
+			times, i, times);
+	}
+	char *text = mem_printf("zabbix_api: {hosts: [%s], items: [%s], maintenances: [%s]}", hosts,
+		items, windows);
+
+	n_lookups = 0;
+	struct ran r = import_text("zabbix", text);
+	const char *first = strstr(r.err, "maintenance add 'h1: P' --");
+
+	assert_non_null(first);
+	assert_contains(first + 1, "maintenance add 'h1: P' --");
+	ran_free(&r);
+	free(text);
+	free(hosts);
+	free(items);
+	free(windows);
+	return n_lookups;
+}
+
+static void maintenance_takes_linear_work(void **state UNUSED)
+{
+	size_t few = lookups_for(30), many = lookups_for(300);
+
+	assert_in_range(many, 5 * few, 11 * few);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_refusal_names_the_header_that_has_the_token),
+		cmocka_unit_test(maintenance_takes_linear_work),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
