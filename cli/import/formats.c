@@ -44,6 +44,7 @@ struct import *import_new(const char *format, const struct import_options *optio
 		im->object_names = json_object();
 		im->notes = json_object();
 		im->lost = json_object();
+		im->lost_pages = json_array();
 		im->remarks = json_object();
 		im->names = json_object();
 		im->external_ids = json_object();
@@ -80,6 +81,7 @@ void import_free(struct import *im)
 	json_decref(im->object_names);
 	json_decref(im->notes);
 	json_decref(im->lost);
+	json_decref(im->lost_pages);
 	json_decref(im->remarks);
 	json_decref(im->names);
 	json_decref(im->external_ids);

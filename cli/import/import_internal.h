@@ -151,6 +151,9 @@ void import_print_names(const json_t *names, FILE *out, int names_max);
 /* ---- summary.c: the first screen of the report */
 /* Counts the object NAME as not imported. KIND is a noun with a regular plural: "trigger". */
 void import_lose(struct import *im, const char *kind, const char *name);
+/* Adds a sentence about a lost rule that has notified somebody. The first screen has the first ones,
+ * so the most important comes first. Takes ownership of SENTENCE. */
+void import_lose_page(struct import *im, char *sentence);
 /* "a, b and 7 more" for the items of a list, or the keys of an object. The caller frees it. */
 char *import_brief_list(json_t *names);
 /* Adds a sentence about a step or a difference that every user must know. Equal ones are printed
@@ -207,6 +210,7 @@ struct import {
 	size_t n_found;               /* monitors of the input */
 	size_t n_companions;          /* monitors that were added to those */
 	json_t *lost;                 /* the names of what is not imported, by its kind */
+	json_t *lost_pages;           /* see import_lose_page() */
 	json_t *remarks;              /* sentences, each with its command or null */
 	struct import_report *report;
 	json_t *notes;  /* what an importer remembers from one document to the next */

@@ -20,11 +20,18 @@
 #define LIST_COLUMNS    52
 #define SECRETS_SHOWN   3
 #define COMMANDS_SHOWN  6
+#define PAGES_SHOWN     5
 #define TESTS_SEPARATED 2
 
 void import_lose(struct import *im, const char *kind, const char *name)
 {
 	json_array_append_new(member_or_add(im->lost, kind, json_array), json_string(name));
+}
+
+void import_lose_page(struct import *im, char *sentence)
+{
+	json_array_append_new(im->lost_pages, json_string(sentence));
+	free(sentence);
 }
 
 PRINTF_LIKE(3, 0)
@@ -184,6 +191,31 @@ static void print_losses(const struct import *im, FILE *out)
 	if (import_report_has(im->report, IMPORT_IMPOSSIBLE))
 		print_paragraph(
 			out, &title, "\"Not possible\" below has the reasons, and lost settings.");
+}
+
+/* Prints the lost pages from FIRST on, and at most N_MAX of them (0: all). */
+static void print_lost_pages(
+	const struct import *im, FILE *out, size_t first, size_t n_max, const char *rest)
+{
+	size_t n = json_array_size(im->lost_pages), i;
+	const char *title = "";
+
+	for (i = first; i < n && (n_max == 0 || i < first + n_max); i++)
+		print_paragraph(
+			out, &title, "%s", json_string_value(json_array_get(im->lost_pages, i)));
+	if (i < n)
+		print_paragraph(out, &title, "And %zu more, which %s.", n - i, rest);
+}
+
+static void print_stopping_pages(const struct import *im, FILE *out)
+{
+	const char *title = "Stop:";
+
+	if (json_array_size(im->lost_pages) > 0)
+		print_paragraph(out, &title,
+			"These triggers can notify in %s, and are lost. The most severe come first.",
+			im->format->title);
+	print_lost_pages(im, out, 0, PAGES_SHOWN, "the details begin with");
 }
 
 static void print_private(const struct import_private *p, FILE *out)
@@ -349,6 +381,7 @@ void import_print_summary(const struct import *im, FILE *out, const struct impor
 	print_counts(im, out);
 	print_quiet_monitors(im, out);
 	print_losses(im, out);
+	print_stopping_pages(im, out);
 	print_private(&p, out);
 	print_remarks(im, out);
 	print_commands(im, &p, out, files);
@@ -380,6 +413,9 @@ void import_print_whole_lists(const struct import *im, FILE *out, int names_max)
 	struct import_private p;
 
 	import_private_init(&p, im);
+	if (json_array_size(im->lost_pages) > PAGES_SHOWN)
+		fputs("\nMore lost triggers that can notify:\n", out);
+	print_lost_pages(im, out, PAGES_SHOWN, (size_t)names_max, "--report FILE lists");
 	print_whole_list(out, "Paused monitors", monitor_names(im, is_paused_monitor), names_max);
 	print_whole_list(out, "Silent monitors", monitor_names(im, is_silent_monitor), names_max);
 	print_whole_list(out, "Private targets", keys_of(p.targets), names_max);

@@ -124,6 +124,16 @@ static void convert_checks(struct import *im, const char *host)
 	json_decref(holders);
 }
 
+static void report_unmonitored_host(struct import *im, const json_t *host, const char *name)
+{
+	import_begin(im, host, name);
+	import_report_field(im, IMPORT_IMPOSSIBLE, "hosts", NULL,
+		"the host has no check that can be imported, so nothing watches it. Add a ping or tcp "
+		"monitor, or a heartbeat that the host sends");
+	import_lose(im, "unmonitored host", json_string_value(im->item));
+	import_end_other(im);
+}
+
 /* Adds the names of its templates to USED. */
 static void convert_host(struct import *im, json_t *host, json_t *used)
 {
@@ -144,7 +154,11 @@ static void convert_host(struct import *im, json_t *host, json_t *used)
 	import_end_other(im);
 	json_object_update(used, z->owners);
 	zabbix_set_macros(im, host, levels);
+	size_t before = json_array_size(im->monitors);
+
 	convert_checks(im, name);
+	if (json_array_size(im->monitors) == before && !zabbix_is_disabled(host))
+		report_unmonitored_host(im, host, name);
 	json_decref(levels);
 	free(name);
 }
@@ -203,11 +217,9 @@ static void report_other_triggers(struct import *im, const json_t *export)
 			zabbix_of(im)->n_metric_triggers++;
 			continue;
 		}
-		import_begin(im, trigger, value_text(trigger, "name", "?"));
-		import_report_field(im, IMPORT_IMPOSSIBLE, "triggers", NULL,
+		zabbix_set_place(zabbix_of(im), "the export", true);
+		zabbix_lose_trigger(zabbix_of(im), trigger,
 			"no imported monitor has its check, or its syntax is older than version 5.4");
-		import_lose(im, "trigger", json_string_value(im->item));
-		import_end_other(im);
 	}
 }
 
@@ -223,8 +235,28 @@ static void report_export(struct import *im, const json_t *export, const json_t 
 		report_template(im, template, used);
 	report_other_triggers(im, export);
 	import_remark(im,
-		"An export lacks maintenance, global macros, discovered items, and what a host has "
+		"An export lacks maintenance, actions, global macros and timeouts, discovered items, and what a host has "
 		"disabled or changed in its inherited checks and triggers. An import from the API has them.");
+}
+
+static void report_api(struct import *im, const json_t *export)
+{
+	static const char *const parts[][2] = {
+		{"actions", "Actions could not be read, so every check with a trigger notifies"},
+		{"host_triggers",
+			"The triggers of metrics could not be read, so they are not named"},
+		{"tagged_items",
+			"The tags of items could not be read, so more monitors may notify"}};
+	const json_t *unread = json_object_get(export, "unread");
+
+	zabbix_maintenance(im, export);
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
+		if (member_text(unread, parts[i][0]))
+			import_remark(
+				im, "%s (%s).", parts[i][1], member_text(unread, parts[i][0]));
+	if (!zabbix_of(im)->has_actions && !member_text(unread, "actions"))
+		import_remark(im,
+			"No enabled action reaches anybody in Zabbix. Here every check with a trigger notifies.");
 }
 
 /* All input in the form of exports, a new reference. */
@@ -238,9 +270,12 @@ static json_t *exports_of(struct import *im)
 		json_array_append(exports, json_object_get(root, "zabbix_export"));
 	zabbix_of(im)->is_complete = json_array_size(exports) == 0;
 	at = 0;
-	if (zabbix_of(im)->is_complete && (root = import_document(im, &at, "zabbix_api")))
-		json_array_append_new(
-			exports, zabbix_translate(json_object_get(root, "zabbix_api")));
+	if (zabbix_of(im)->is_complete && (root = import_document(im, &at, "zabbix_api"))) {
+		const json_t *responses = json_object_get(root, "zabbix_api");
+
+		zabbix_of(im)->has_actions = zabbix_judge_triggers(responses);
+		json_array_append_new(exports, zabbix_translate(responses));
+	}
 	return exports;
 }
 
@@ -263,9 +298,12 @@ static void convert_exports(struct import *im, const json_t *exports)
 	zabbix_set_parents(im);
 	json_array_foreach (exports, i, export)
 		if (z->is_complete)
-			zabbix_maintenance(im, export);
+			report_api(im, export);
 		else
 			report_export(im, export, used);
+	zabbix_report_lost(
+		im, z->is_complete ? json_object_get(json_array_get(exports, 0), "host_triggers")
+				   : NULL);
 	json_decref(used);
 }
 
@@ -277,6 +315,8 @@ static const char *convert(struct import *im)
 		.triggers_met = json_object(),
 		.macro_users = json_object(),
 		.made = json_array(),
+		.lost = json_array(),
+		.parts = json_object(),
 		.owners = json_object(),
 		.checks = json_object()};
 
@@ -294,7 +334,7 @@ static const char *convert(struct import *im)
 		import_remark(im, "Triggers of several metrics (%zu) are not imported.",
 			z.n_metric_triggers);
 	json_t *const owned[] = {z.templates, z.triggers, z.derived, z.triggers_met, z.macro_users,
-		z.made, z.owners, z.checks, exports};
+		z.made, z.lost, z.parts, z.owners, z.checks, z.place, exports};
 
 	for (size_t i = 0; i < ARRAY_LEN(owned); i++)
 		json_decref(owned[i]);

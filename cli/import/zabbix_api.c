@@ -11,8 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LEVELS_MAX 16 /* of templates, and of dependent items */
-
 /* Appends the member NAME of each of OBJECTS to IDS, unless SEEN has it. SEEN may be NULL. */
 static json_t *add_ids(json_t *ids, const json_t *objects, const char *name, json_t *seen)
 {
@@ -98,7 +96,7 @@ static void read_hosts(struct zabbix_rpc *s, const json_t *ids)
 		/* The report names the checks that agents run, since they are lost. */
 		{"items",
 			{"item.get",
-				"{'output':['itemid','hostid','type','name','key_'],'filter':{'type':[0,7]},"
+				"{'output':['itemid','hostid','type','name','key_','status'],'filter':{'type':[0,7]},"
 				"'search':{'key_':['web.','net.tcp.service','net.tcp.port','net.dns']},"
 				"'startSearch':true,'searchByAny':true}",
 				"hostids", false}},
@@ -137,7 +135,7 @@ static void read_templates(struct zabbix_rpc *s)
 	json_t *seen = json_object(), *level = json_incref(json_object_get(s->out, "hosts")), *one;
 	size_t i;
 
-	for (int depth = 0; depth < LEVELS_MAX && json_array_size(level) > 0; depth++) {
+	for (int depth = 0; depth < ZABBIX_LEVELS_MAX && json_array_size(level) > 0; depth++) {
 		json_t *ids = json_array();
 
 		json_array_foreach (level, i, one)
@@ -167,7 +165,7 @@ static void read_derived(struct zabbix_rpc *s)
 	       *ids = add_ids(json_array(), json_object_get(s->out, "items"), "itemid", NULL);
 
 	add_ids(ids, json_object_get(s->out, "web_items"), "itemid", NULL);
-	for (int depth = 0; depth < LEVELS_MAX; depth++) {
+	for (int depth = 0; depth < ZABBIX_LEVELS_MAX; depth++) {
 		add_ids(ids, level, "itemid", NULL);
 		zabbix_rpc_keep(s, "derived", level);
 		level = zabbix_rpc_get(s, &dependent, ids);
@@ -230,6 +228,97 @@ static void read_settings(struct zabbix_rpc *s, const json_t *host_ids)
 	free(maintenance);
 }
 
+/* ---- what the import can do without */
+
+static void read_actions(struct zabbix_rpc *s, const json_t *host_ids UNUSED)
+{
+	static const char *const lists[][3] = {
+		{"all_groups", "hostgroup.get", "{'output':['groupid','name']}"},
+		{"users", "user.get",
+			"{'output':['userid'],'selectUsrgrps':['usrgrpid'],'selectMedias':['mediatypeid','active','severity']}"},
+		/* The sources are triggers and services. */
+		{"actions", "action.get",
+			"{'output':['actionid','eventsource','status'],'filter':{'eventsource':[0,4],'status':0},"
+			"'selectFilter':'extend','selectOperations':'extend','selectRecoveryOperations':'extend'}"}};
+
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		zabbix_rpc_keep(s, lists[i][0],
+			zabbix_rpc_call(s, lists[i][1], zabbix_rpc_parameters(lists[i][2])));
+}
+
+/* A hundred hosts can have too many triggers for one response, so their ids are read first. */
+static void read_host_triggers(struct zabbix_rpc *s, const json_t *host_ids)
+{
+	static const struct zabbix_query
+		of_hosts = {"trigger.get", "{'output':['triggerid'],'monitored':true}", "hostids",
+			false},
+		by_ids = {"trigger.get",
+			"{'output':['triggerid','description','priority','recovery_expression'],"
+			"'selectItems':['itemid','hostid','key_'],'selectTags':['tag','value']}",
+			"triggerids", false};
+	json_t *found = zabbix_rpc_get(s, &of_hosts, host_ids), *seen = json_object(),
+	       *ids = add_ids(json_array(), found, "triggerid", seen);
+
+	json_decref(found);
+	json_decref(seen);
+	zabbix_rpc_keep(s, "host_triggers", zabbix_rpc_get(s, &by_ids, ids));
+	json_decref(ids);
+}
+
+static bool has_tag_condition(const json_t *actions)
+{
+	const json_t *action, *condition;
+	size_t i, k;
+
+	json_array_foreach (actions, i, action)
+		json_array_foreach (value_at(action, "filter.conditions"), k, condition)
+			if (zabbix_is_tag_condition(condition))
+				return true;
+	return false;
+}
+
+/* The items of all triggers, and the items of templates that these are inherited from. */
+static void read_tagged_items(struct zabbix_rpc *s, const json_t *host_ids UNUSED)
+{
+	static const struct zabbix_query items = {"item.get",
+		"{'output':['itemid','hostid','templateid','flags'],'webitems':true,'selectTags':['tag','value']}",
+		"itemids", false};
+	static const char *const lists[] = {"triggers", "host_triggers"};
+	json_t *seen = json_pack("{s:n}", "0"), *ids = json_array(), *trigger;
+	size_t i;
+
+	for (size_t k = 0; k < ARRAY_LEN(lists); k++)
+		json_array_foreach (json_object_get(s->out, lists[k]), i, trigger)
+			add_ids(ids, json_object_get(trigger, "items"), "itemid", seen);
+	for (int depth = 0; depth < ZABBIX_LEVELS_MAX; depth++) {
+		json_t *level = zabbix_rpc_get(s, &items, ids);
+
+		json_array_clear(ids);
+		add_ids(ids, level, "templateid", seen);
+		zabbix_rpc_keep(s, "tagged_items", level);
+	}
+	json_decref(seen);
+	json_decref(ids);
+}
+
+/* A role may be denied single methods. If READ_PART fails, its error replaces the list NAME. */
+static void read_optional(struct zabbix_rpc *s, const char *name,
+	void (*read_part)(struct zabbix_rpc *, const json_t *), const json_t *host_ids)
+{
+	if (s->error)
+		return;
+	read_part(s, host_ids);
+	if (!s->error)
+		return;
+	char *safe = import_without_keys(s->error);
+
+	json_object_del(s->out, name);
+	json_object_set_new(
+		member_or_add(s->out, "unread", json_object), name, json_string_nocheck(safe));
+	mem_set(&s->error, NULL);
+	free(safe);
+}
+
 json_t *zabbix_fetch(const struct import_server *server, FILE *err)
 {
 	struct zabbix_rpc s;
@@ -245,6 +334,10 @@ json_t *zabbix_fetch(const struct import_server *server, FILE *err)
 	read_derived(&s);
 	read_triggers(&s);
 	read_settings(&s, host_ids);
+	read_optional(&s, "actions", read_actions, host_ids);
+	read_optional(&s, "host_triggers", read_host_triggers, host_ids);
+	if (has_tag_condition(json_object_get(s.out, "actions")))
+		read_optional(&s, "tagged_items", read_tagged_items, host_ids);
 	json_decref(host_ids);
 	json_t *responses = zabbix_rpc_close(&s, err);
 

@@ -15,6 +15,13 @@
 
 #define NUMBER_ALONE "\\A\\s*(-?[0-9.]+)\\s*\\z"
 
+/* Notes WHY the comparison is left. Returns false. */
+static bool reject_term(struct import *im, const char *why)
+{
+	zabbix_leave(im, "%s", why);
+	return false;
+}
+
 /* Appends the JSONPath of ENTRY's item to that of its master in *POINTER, which stays NULL for the
  * whole body. Returns false if the value is neither. */
 static bool find_pointer(struct import *im, const json_t *entry, char **pointer)
@@ -22,18 +29,23 @@ static bool find_pointer(struct import *im, const json_t *entry, char **pointer)
 	const json_t *item = json_object_get(entry, "item"), *step;
 	size_t i;
 
-	if (json_object_get(entry, "master")
-			? !find_pointer(im, json_object_get(entry, "master"), pointer)
-			: !text_same(value_text(item, "retrieve_mode", "BODY"), "BODY") ||
-				  !text_same(value_text(item, "output_format", "RAW"), "RAW"))
-		return false;
+	if (json_object_get(entry, "master")) {
+		if (!find_pointer(im, json_object_get(entry, "master"), pointer))
+			return false;
+	} else if (!text_same(value_text(item, "retrieve_mode", "BODY"), "BODY") ||
+		   !text_same(value_text(item, "output_format", "RAW"), "RAW")) {
+		return reject_term(
+			im, "its item has the headers of the response, or converts it to JSON");
+	}
 	json_array_foreach (json_object_get(item, "preprocessing"), i, step) {
 		const char *type = value_text(step, "type", "");
 
 		if (strncmp(type, "DISCARD_UNCHANGED", 17) == 0)
 			continue;
-		if (!text_same(type, "JSONPATH"))
+		if (!text_same(type, "JSONPATH")) {
+			zabbix_leave(im, "its item has the preprocessing step %s", type);
 			return false;
+		}
 		char *path = zabbix_expand(
 			     im, value_text(json_array_get(json_object_get(step, "parameters"), 0),
 					 "", "")),
@@ -43,7 +55,8 @@ static bool find_pointer(struct import *im, const json_t *entry, char **pointer)
 
 		free(path);
 		if (!more)
-			return false;
+			return reject_term(
+				im, "its item's JSONPath has more than names and indexes");
 		mem_append(pointer, "%s", more);
 		free(more);
 	}
@@ -91,7 +104,8 @@ static bool expect_found(struct import *im, const char *pointer, const char *com
 		 *pattern != '@') /* that begins the name of a global regular expression */
 		regex = mem_printf("(?m%s)%s", *comparison == 'i' ? "i" : "", pattern);
 	else
-		return false;
+		return reject_term(
+			im, "find() has a global regular expression, or an operator for numbers");
 	if (regex)
 		expect_regex(im, pointer, regex, is_found);
 	free(regex);
@@ -119,7 +133,10 @@ static bool convert_find(struct import *im, const char *pointer, const json_t *t
 			if_absent);
 
 	free(pattern);
-	return is_converted;
+	if (isnan(bound) || if_absent == if_found)
+		return reject_term(im, "it does not ask whether find() succeeds or fails");
+	return is_converted ||
+	       reject_term(im, "the pattern of find() is empty, or has an unknown macro");
 }
 
 static bool convert_equality(struct import *im, const char *pointer, const json_t *term)
@@ -135,7 +152,7 @@ static bool convert_equality(struct import *im, const char *pointer, const json_
 			text_same(member_text(term, "operator"), "<>"));
 	free(written);
 	free(text);
-	return is_known;
+	return is_known || reject_term(im, "its constant has an unknown macro");
 }
 
 /* A monitor tracks one number. */
@@ -160,7 +177,11 @@ static bool convert_bound(
 	}
 	json_decref(source);
 	free(path);
-	return is_free;
+	return is_free ||
+	       reject_term(im,
+		       isnan(bound)
+			       ? ZABBIX_NO_NUMBER
+			       : "the monitor has this threshold already, or tracks another number");
 }
 
 static enum zabbix_outcome convert_term(
@@ -180,7 +201,9 @@ static enum zabbix_outcome convert_term(
 	if (text_same(function, "last") && is_last && *comparison != '=')
 		return convert_bound(im, pointer, term, is_critical) ? ZABBIX_THRESHOLD
 								     : ZABBIX_LEFT;
-	return ZABBIX_LEFT;
+	return zabbix_leave(im,
+		"it uses %s()%s, and only last() and find() of the latest response are converted",
+		function, is_last ? "" : " with a period");
 }
 
 enum zabbix_outcome zabbix_content(

@@ -177,22 +177,30 @@ struct search {
 	json_t *queue; /* {"item", "owner": another host, "entry": in scope->items} */
 };
 
-/* Adds the address of VALUE to SET. Returns whether it is new. */
+#define IDENTITY_SIZE 32
+
+/* The API gives a trigger in several lists, so its id counts if it has one. */
+static const char *identity_of(const json_t *value, char out[IDENTITY_SIZE])
+{
+	snprintf(out, IDENTITY_SIZE, "%p", (const void *)value);
+	return member_text(value, "triggerid") ? member_text(value, "triggerid") : out;
+}
+
+/* Adds VALUE to SET. Returns whether it is new. */
 static bool mark(json_t *set, const json_t *value)
 {
-	char address[32];
+	char address[IDENTITY_SIZE];
+	const char *identity = identity_of(value, address);
 
-	snprintf(address, sizeof(address), "%p", (const void *)value);
-	return !json_object_get(set, address) &&
-	       json_object_set_new(set, address, json_null()) == 0;
+	return !json_object_get(set, identity) &&
+	       json_object_set_new(set, identity, json_null()) == 0;
 }
 
 bool zabbix_trigger_is_met(const struct zabbix *z, const json_t *trigger)
 {
-	char address[32];
+	char address[IDENTITY_SIZE];
 
-	snprintf(address, sizeof(address), "%p", (const void *)trigger);
-	return json_object_get(z->triggers_met, address) != NULL;
+	return json_object_get(z->triggers_met, identity_of(trigger, address)) != NULL;
 }
 
 /* Returns the new entry, borrowed. */

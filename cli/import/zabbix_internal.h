@@ -8,23 +8,31 @@
 
 #include "cli/import/import_internal.h"
 
+#define ZABBIX_LEVELS_MAX 16  /* of templates, and of dependent items */
+#define ZABBIX_DISCOVERED "4" /* in the flags of an item */
+
 /* The context of an import. It owns the members that are not const. */
 struct zabbix {
 	bool is_complete;  /* all is from the API, so a trigger that is absent does not exist */
+	bool has_actions;  /* an enabled action is known to reach somebody */
 	json_t *templates; /* by their names */
 	const json_t *global_macros;
 	json_t *triggers, *derived; /* see zabbix_index.c */
-	json_t *triggers_met;       /* the addresses of those that belong to a monitor */
+	json_t *triggers_met;       /* the ids, or addresses, of those that belong to a check */
 	json_t *macro_users;        /* the first host that uses each secret macro of its own */
 	/* For each monitor: {"monitor", "host", "triggers": {ID: {ID of a dependency: its name}}},
 	 * with its outage triggers only. */
 	json_t *made;
 	size_t n_metric_triggers;
+	json_t *lost;  /* triggers: [{"trigger", "place", "why", "pages"}] */
+	json_t *parts; /* the same by the key of a trigger's part; null: a monitor has that part */
 
 	/* The host that is being converted. */
 	const json_t *host;
 	json_t *owners; /* the host and then its templates, by their technical names */
 	json_t *checks; /* see zabbix_index_checks() */
+	json_t *place;  /* see zabbix_set_place() */
+	char *why_left; /* see zabbix_leave() */
 };
 
 static inline struct zabbix *zabbix_of(const struct import *im)
@@ -62,6 +70,19 @@ bool zabbix_is_in_group(const char *name, const char *group);
 /* TEXT, which may have macros, as a duration in milliseconds, or -1. A number alone means
  * seconds. */
 int64_t zabbix_duration_ms(struct import *im, const char *text);
+
+/* The constant TEXT, with its macros and its suffix; NAN: it is no number. */
+double zabbix_number(struct import *im, const char *text);
+/* The member NAME of OBJECT, which the API gives as a string; 0: it is no natural number. */
+int64_t zabbix_integer(const json_t *object, const char *name);
+/* From 0 (not classified) to ZABBIX_DISASTER. */
+#define ZABBIX_DISASTER 5
+int zabbix_severity(const json_t *trigger);
+const char *zabbix_severity_name(int severity);
+/* The host groups of OBJECT as the API gives it, borrowed. */
+json_t *zabbix_groups_of(const json_t *object);
+/* Adds the objects of LIST to INDEX by their member NAME, and returns INDEX. */
+json_t *zabbix_index_by(json_t *index, const json_t *list, const char *name);
 
 /* Fields that items and web scenarios have: "1m;50s/1-5", and ENABLED. */
 void zabbix_delay(struct import *im, const char *field, const json_t *value);
@@ -117,14 +138,12 @@ void zabbix_item(struct import *im, const char *host, size_t group, const json_t
 /* What the triggers of a monitor have decided. */
 struct zabbix_decision {
 	json_t *outage_triggers; /* owned: those that now make the monitor down */
-	bool is_used;            /* some enabled trigger uses its checks, converted or not */
+	json_t *converted;       /* owned: these, and those that have become thresholds */
 };
-/* Makes expectations from the triggers of CHECKS, the items that the current monitor stands for. */
-struct zabbix_decision zabbix_triggers(struct import *im, const json_t *checks);
-/* From 0 (not classified) to 5 (disaster). */
-int zabbix_severity(const json_t *trigger);
-/* The constant TEXT, with its macros and its suffix; NAN: it is no number. */
-double zabbix_number(struct import *im, const char *text);
+/* Makes expectations from the triggers in SCOPE, which is that of CHECKS, the items that the current
+ * monitor stands for. */
+struct zabbix_decision zabbix_triggers(
+	struct import *im, const struct zabbix_scope *scope, const json_t *checks);
 
 /* ---- zabbix_window.c: functions of an item's last values */
 /* The time from the first BAD value until all comparisons of CLAUSE hold, in milliseconds, if the
@@ -141,6 +160,58 @@ enum zabbix_outcome { ZABBIX_LEFT, ZABBIX_THRESHOLD, ZABBIX_OUTAGE };
  * scope. */
 enum zabbix_outcome zabbix_content(
 	struct import *im, const json_t *entry, const json_t *term, bool is_critical);
+
+/* ---- zabbix_lost.c */
+/* Notes why the current alternative of a trigger is left, unless z->why_left has a reason already.
+ * The text follows "because". Returns ZABBIX_LEFT. */
+enum zabbix_outcome zabbix_leave(struct import *im, const char *format, ...) PRINTF_LIKE(2, 3);
+#define ZABBIX_NO_NUMBER "its constant is no known number"
+/* Sets the check, or the host, that the triggers of the following calls belong to. */
+void zabbix_set_place(struct zabbix *z, const char *name, bool is_enabled);
+void zabbix_lose_trigger(struct zabbix *z, const json_t *trigger, const char *why);
+/* A PART of a trigger is the index of an alternative, or ZABBIX_WHOLE. One that is passed, because
+ * it needs the item ITEM_KEY, is lost unless some monitor takes it, before or afterwards. */
+#define ZABBIX_WHOLE (-1)
+void zabbix_pass_part(struct zabbix *z, const json_t *trigger, int part, const char *item_key);
+void zabbix_take_part(struct zabbix *z, const json_t *trigger, int part);
+/* Reports the lost triggers, with those of HOST_TRIGGERS that belong to no check. */
+void zabbix_report_lost(struct import *im, const json_t *host_triggers);
+
+/* ---- zabbix_event.c, zabbix_action.c: who is notified */
+enum zabbix_truth { ZABBIX_NO, ZABBIX_MAYBE, ZABBIX_YES };
+
+static inline enum zabbix_truth zabbix_and(enum zabbix_truth a, enum zabbix_truth b)
+{
+	return a < b ? a : b;
+}
+
+static inline enum zabbix_truth zabbix_or(enum zabbix_truth a, enum zabbix_truth b)
+{
+	return a > b ? a : b;
+}
+
+static inline enum zabbix_truth zabbix_not(enum zabbix_truth a)
+{
+	return (enum zabbix_truth)(ZABBIX_YES - a);
+}
+
+/* The objects of RESPONSES that conditions refer to, a new reference. */
+json_t *zabbix_event_index(const json_t *responses);
+/* Whether the problem of TRIGGER meets CONDITION. Both are as the API gives them. */
+enum zabbix_truth zabbix_event_meets(
+	const json_t *index, const json_t *trigger, const json_t *condition);
+bool zabbix_is_tag_condition(const json_t *condition);
+/* Adds the member "notifies" to each trigger in RESPONSES. Returns whether an enabled action reaches
+ * somebody. */
+bool zabbix_judge_triggers(const json_t *responses);
+/* Whether Zabbix notifies anybody when the translated TRIGGER fires. */
+enum zabbix_truth zabbix_notifies(const struct zabbix *z, const json_t *trigger);
+
+/* ---- zabbix_silence.c */
+/* Silences the current monitor if Zabbix notifies of no trigger in its SCOPE, and reports where it
+ * may notify more than Zabbix. Returns whether Zabbix notifies. */
+enum zabbix_truth zabbix_decide_silence(
+	struct import *im, const struct zabbix_scope *scope, const json_t *converted);
 
 /* ---- zabbix_monitor.c */
 /* Gives the current monitor what the triggers of CHECKS and its host decide, and ends it. */
@@ -166,8 +237,9 @@ json_t *zabbix_fetch(const struct import_server *server, FILE *err);
 /*
  * RESPONSES in the form of an export, a new reference. A host has the checks of each template in
  * "inherited", with its own changes, and those from discovery in "discovered". Further members:
- * "derived" (all hosts, with their dependent and calculated items), "macros", "maintenances", and
- * the number "metrics".
+ * "derived" (all hosts, with their dependent and calculated items), "macros", "maintenances", the
+ * number "metrics", and "host_triggers": all enabled ones, each with its "host" and an item's "key".
+ * "unread" has the error for each part that the API has refused.
  */
 json_t *zabbix_translate(const json_t *responses);
 

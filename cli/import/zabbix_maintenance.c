@@ -14,14 +14,6 @@
 enum period_type { ONCE = 0, DAILY = 2, WEEKLY = 3, MONTHLY = 4 };
 #define ALL_MONTHS 0xfff
 
-/* The API gives numbers as strings. */
-static int64_t number_in(const json_t *object, const char *name)
-{
-	double number = import_number(json_object_get(object, name));
-
-	return number >= 0 && number < 1e11 ? (int64_t)number : 0;
-}
-
 /* Adds the monitor NAME to the set of INDEX whose key is the first N bytes of KEY. */
 static void add_to_set(json_t *index, const char *key, size_t n, const char *name)
 {
@@ -74,18 +66,18 @@ static char *days_of_period(const json_t *period)
 	static const char *const days[] = {
 		"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"};
 	static const char *const weeks[] = {"first-", "second-", "third-", "fourth-", "last-"};
-	int64_t type = number_in(period, "timeperiod_type"), every = number_in(period, "every"),
-		day = number_in(period, "day");
+	int64_t type = zabbix_integer(period, "timeperiod_type"),
+		every = zabbix_integer(period, "every"), day = zabbix_integer(period, "day");
 	char *out = NULL;
 
-	if (type == MONTHLY ? number_in(period, "month") != ALL_MONTHS : every != 1)
+	if (type == MONTHLY ? zabbix_integer(period, "month") != ALL_MONTHS : every != 1)
 		return NULL;
 	if (type == DAILY)
 		return mem_strdup("day");
 	if (type == MONTHLY && day > 0)
 		return day <= 31 ? mem_printf("%d", (int)day) : NULL;
 	for (int i = 0; i < 7 && every >= 1 && every <= 5; i++)
-		if (number_in(period, "dayofweek") >> i & 1)
+		if (zabbix_integer(period, "dayofweek") >> i & 1)
 			mem_append(&out, "%s%s%s", out ? "," : "",
 				type == MONTHLY ? weeks[every - 1] : "", days[i]);
 	return out;
@@ -95,7 +87,7 @@ static char *days_of_period(const json_t *period)
 static void add_single_period(
 	struct import *im, struct import_window w, const json_t *period, json_t *names)
 {
-	int64_t start_s = number_in(period, "start_date"), end_s = start_s + w.minutes * 60;
+	int64_t start_s = zabbix_integer(period, "start_date"), end_s = start_s + w.minutes * 60;
 
 	w.start_s = start_s > w.start_s ? start_s : w.start_s;
 	end_s = end_s < w.until_s ? end_s : w.until_s;
@@ -112,13 +104,13 @@ static void add_single_period(
 static bool add_period(struct import *im, const json_t *period, json_t *names)
 {
 	struct import_window w = {.reason = json_string_value(im->item),
-		.start_s = number_in(im->source, "active_since"),
-		.until_s = number_in(im->source, "active_till"),
-		.minutes = number_in(period, "period") / 60};
-	int start_minutes = (int)(number_in(period, "start_time") / 60 % (24 * 60));
+		.start_s = zabbix_integer(im->source, "active_since"),
+		.until_s = zabbix_integer(im->source, "active_till"),
+		.minutes = zabbix_integer(period, "period") / 60};
+	int start_minutes = (int)(zabbix_integer(period, "start_time") / 60 % (24 * 60));
 	char at[32], *every;
 
-	if (number_in(period, "timeperiod_type") == ONCE) {
+	if (zabbix_integer(period, "timeperiod_type") == ONCE) {
 		add_single_period(im, w, period, names);
 		return true;
 	}
@@ -139,7 +131,7 @@ static bool add_period(struct import *im, const json_t *period, json_t *names)
 
 static bool is_over(const json_t *maintenance)
 {
-	return number_in(maintenance, "active_till") * 1000 <= clock_wall_ms();
+	return zabbix_integer(maintenance, "active_till") * 1000 <= clock_wall_ms();
 }
 
 /* Returns why the current maintenance is not converted whole, or NULL. */

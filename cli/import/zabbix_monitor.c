@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What every monitor from Zabbix gets beside its check: labels, silence, and its host's state. */
+/* What every monitor from Zabbix gets beside its check: labels, and its host's state. */
 #include "cli/import/zabbix_internal.h"
 
 #include "proto/base/mem.h"
@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SILENT_ROUTE "zabbix-silent"
 #define SEVERITY_LOW 1 /* and less */
 
 /* ---- labels */
@@ -60,11 +59,9 @@ static void add_tags(struct import *im, const json_t *object)
 	}
 }
 
-static void add_severity(struct import *im, const json_t *triggers)
+/* Returns the highest severity of TRIGGERS, or -1. */
+static int highest_severity(const json_t *triggers)
 {
-	static const char *const names[] = {
-		"not-classified", "information", "warning", "average", "high", "disaster"};
-	const char *organization = im->options.organization;
 	const json_t *trigger;
 	int highest = -1;
 	size_t i;
@@ -72,21 +69,21 @@ static void add_severity(struct import *im, const json_t *triggers)
 	json_array_foreach (triggers, i, trigger)
 		if (zabbix_severity(trigger) > highest)
 			highest = zabbix_severity(trigger);
-	if (highest == -1)
-		return;
-	add_label(im, "triggers.priority", "severity", names[highest]);
-	if (highest > SEVERITY_LOW)
-		return;
-	import_report_field(im, IMPORT_APPROXIMATED, "triggers.priority", "labels",
-		"the severity is '%s', and the monitor alerts like any other", names[highest]);
+	return highest;
+}
+
+static void offer_silent_route(struct import *im, int severity)
+{
+	const char *name = zabbix_severity_name(severity);
 	char *command =
 		mem_printf("quorate route add zabbix-%s 'labels={zabbix-severity: %s}' silent=true",
-			names[highest], names[highest]);
+			name, name);
 
-	if (organization)
-		import_add_word(&command, " --org ", organization);
-	import_offer(im, command,
-		"Monitors of the severity '%s' alert. To silence them:", names[highest]);
+	if (im->options.organization)
+		import_add_word(&command, " --org ", im->options.organization);
+	import_report_field(im, IMPORT_APPROXIMATED, "triggers.priority", "labels",
+		"the severity is '%s', and the monitor alerts like any other", name);
+	import_offer(im, command, "Monitors of the severity '%s' alert. To silence them:", name);
 	free(command);
 }
 
@@ -115,7 +112,9 @@ static void add_labels(struct import *im, const json_t *checks, const json_t *tr
 	json_t *one;
 	size_t i;
 
-	add_severity(im, triggers);
+	if (highest_severity(triggers) != -1)
+		add_label(im, "triggers.priority", "severity",
+			zabbix_severity_name(highest_severity(triggers)));
 	add_proxy(im, z->host);
 	json_array_foreach (json_object_get(z->host, "groups"), i, one) {
 		char *name = mem_printf("group-%s", value_text(one, "name", ""));
@@ -133,25 +132,6 @@ static void add_labels(struct import *im, const json_t *checks, const json_t *tr
 }
 
 /* ---- the end */
-
-static void handle_missing_trigger(struct import *im)
-{
-	if (!zabbix_of(im)->is_complete) {
-		import_report_field(im, IMPORT_APPROXIMATED, "triggers", NULL,
-			"these files have no enabled trigger for the check, but its monitor alerts. The "
-			"trigger may be elsewhere, so nothing is silenced");
-		import_remark(
-			im, "Checks without a trigger in these files alert; see 'triggers' below.");
-		return;
-	}
-	import_set(im, "labels.notify", json_string("nobody"));
-	import_report_field(im, IMPORT_MAPPED, "triggers", "labels",
-		"none is enabled, so the label 'notify: nobody' selects a silent route");
-	if (!json_object_get(im->objects, "routes"))
-		import_add_object(im, "routes",
-			json_pack("{s:s, s:{s:s}, s:b}", "name", SILENT_ROUTE, "labels", "notify",
-				"nobody", "silent", true));
-}
 
 /* Returns {ID: NAME} for the triggers on which TRIGGER depends, a new reference. */
 static json_t *dependencies_of(const struct zabbix *z, const json_t *trigger)
@@ -188,24 +168,50 @@ static void record_monitor(struct import *im, const json_t *triggers)
 				 "host", z->host, "triggers", dependencies));
 }
 
-void zabbix_end_monitor(struct import *im, const json_t *checks)
+/* Returns the outage triggers, a new reference. */
+static json_t *finish_monitor(
+	struct import *im, const struct zabbix_scope *scope, const json_t *checks)
 {
-	if (im->refused) {
-		zabbix_finalize_macros(im);
-		import_end(im);
-		return;
-	}
-	struct zabbix_decision d = zabbix_triggers(im, checks);
-	size_t before = json_array_size(im->monitors);
+	struct zabbix_decision d = zabbix_triggers(im, scope, checks);
+	int severity = highest_severity(d.outage_triggers);
 
 	zabbix_finalize_macros(im);
-	if (!d.is_used)
-		handle_missing_trigger(im);
+	if (zabbix_decide_silence(im, scope, d.converted) == ZABBIX_MAYBE && severity != -1 &&
+		severity <= SEVERITY_LOW)
+		offer_silent_route(im, severity);
 	add_labels(im, checks, d.outage_triggers);
 	if (zabbix_is_disabled(zabbix_of(im)->host))
 		import_map(im, "hosts.status", "enabled", json_false());
+	json_decref(d.converted);
+	return d.outage_triggers;
+}
+
+void zabbix_end_monitor(struct import *im, const json_t *checks)
+{
+	struct zabbix *z = zabbix_of(im);
+	const json_t *check = json_array_get(checks, 0), *trigger;
+	size_t before = json_array_size(im->monitors), i;
+	json_t *outage_triggers = NULL;
+	struct zabbix_scope scope;
+
+	zabbix_set_place(z, json_string_value(im->item),
+		!zabbix_is_disabled(z->host) && !zabbix_is_disabled(check));
+	zabbix_scope_init(&scope, z, checks);
+	if (im->refused)
+		zabbix_finalize_macros(im);
+	else
+		outage_triggers = finish_monitor(im, &scope, checks);
 	import_end(im);
-	if (json_array_size(im->monitors) > before)
-		record_monitor(im, d.outage_triggers);
-	json_decref(d.outage_triggers);
+	bool is_written = json_array_size(im->monitors) > before;
+
+	if (is_written)
+		record_monitor(im, outage_triggers);
+	json_array_foreach (scope.triggers, i, trigger)
+		if (is_written)
+			zabbix_take_part(z, trigger, ZABBIX_WHOLE);
+		else
+			zabbix_pass_part(
+				z, trigger, ZABBIX_WHOLE, member_text_or_empty(check, "key"));
+	json_decref(outage_triggers);
+	zabbix_scope_clear(&scope);
 }

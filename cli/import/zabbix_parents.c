@@ -55,6 +55,24 @@ static bool all_depend_on(const struct family *f, const json_t *record, const js
 	return true;
 }
 
+static bool is_silent_record(const json_t *record)
+{
+	return value_at(record, "monitor.labels.notify") != NULL;
+}
+
+static void report_silent_parent(struct family *f, const json_t *record, const json_t *parent)
+{
+	if (!is_silent_record(parent) || is_silent_record(record))
+		return;
+	import_begin(f->im, record, name_of(record));
+	import_report_field(f->im, IMPORT_APPROXIMATED, FIELD, "parents",
+		"its parent '%s' is silent, so the parent's outage does not hold back its alerts",
+		name_of(parent));
+	import_end_other(f->im);
+	import_remark(f->im,
+		"Monitors behind a silent parent notify of its outage; see '" FIELD "' below.");
+}
+
 static void visit_monitor(struct family *f, const json_t *record, int depth);
 
 /* Returns why PARENT is not added to the PARENTS and ANCESTORS of a monitor, or NULL. */
@@ -108,6 +126,8 @@ static void convert_dependencies(
 			json_object_set_new(judged, name_of(parent), json_null());
 		if (why)
 			report_left(f, record, json_string_value(one), why);
+		else
+			report_silent_parent(f, record, parent);
 	}
 	json_decref(all);
 	json_decref(judged);

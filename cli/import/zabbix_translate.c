@@ -13,9 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define INHERITANCE_MAX 16
-#define DISCOVERED      "4" /* in the flags of an item */
-
 /* ---- fields */
 
 struct api_field {
@@ -52,9 +49,13 @@ static const struct api_field
 		FLAG("useip", "1"), {"ip", "127.0.0.1", NULL, NULL}, TEXT("dns"), {"interfaceid", NULL, NULL, "interface_ref"}, {0}},
 	api_macro[] = {TEXT("macro"), {"type", "0", "1=SECRET_TEXT 2=VAULT", NULL}, TEXT("value"), {0}},
 	api_link[] = {{"host", NULL, NULL, "name"}, {0}},
-	api_preprocessing[] = {{"type", NULL, "12=JSONPATH 19=DISCARD_UNCHANGED 20=DISCARD_UNCHANGED_HEARTBEAT", NULL}, {0}},
+	api_preprocessing[] = {{"type", NULL, "1=MULTIPLIER 2=RTRIM 3=LTRIM 4=TRIM 5=REGEX 6=BOOL_TO_DECIMAL 7=OCTAL_TO_DECIMAL 8=HEX_TO_DECIMAL "
+		"9=SIMPLE_CHANGE 10=CHANGE_PER_SECOND 11=XMLPATH 12=JSONPATH 13=IN_RANGE 14=MATCHES_REGEX 15=NOT_MATCHES_REGEX "
+		"16=CHECK_JSON_ERROR 17=CHECK_XML_ERROR 18=CHECK_REGEX_ERROR 19=DISCARD_UNCHANGED 20=DISCARD_UNCHANGED_HEARTBEAT "
+		"21=JAVASCRIPT 22=PROMETHEUS_PATTERN 23=PROMETHEUS_TO_JSON 24=CSV_TO_JSON 25=STR_REPLACE 26=CHECK_NOT_SUPPORTED "
+		"27=XML_TO_JSON", NULL}, {0}},
 	api_trigger[] = {{"description", NULL, NULL, "name"}, {"priority", "0", NULL, NULL}, STATUS,
-		TEXT("recovery_expression"), {0}};
+		TEXT("recovery_expression"), TEXT("triggerid"), TEXT("notifies"), {0}};
 // clang-format on
 
 /* The word for VALUE in WORDS, or else VALUE itself; a new reference. */
@@ -178,17 +179,6 @@ static void copy_tags(json_t *out, const json_t *in)
 	json_decref(by_value);
 }
 
-/* Adds the objects of LIST to INDEX by their member NAME, and returns INDEX. */
-static json_t *index_by(json_t *index, const json_t *list, const char *name)
-{
-	json_t *one;
-	size_t i;
-
-	json_array_foreach (list, i, one)
-		json_object_set(index, member_text_or_empty(one, name), one);
-	return index;
-}
-
 /* The object in INDEX whose id is the member NAME of FROM, borrowed, or NULL. */
 static json_t *referred(const json_t *index, const json_t *from, const char *name)
 {
@@ -254,11 +244,11 @@ static json_t *holder_of(
 	json_t *host = referred(x->hosts, check, "hostid");
 	const json_t *original = check;
 
-	for (int i = 0; i < INHERITANCE_MAX && referred(originals, original, "templateid"); i++)
+	for (int i = 0; i < ZABBIX_LEVELS_MAX && referred(originals, original, "templateid"); i++)
 		original = referred(originals, original, "templateid");
 	const char *template = member_text(referred(x->templates, original, "hostid"), "template");
 
-	if (host && text_same(member_text(check, "flags"), DISCOVERED))
+	if (host && text_same(member_text(check, "flags"), ZABBIX_DISCOVERED))
 		return member_or_add(host, "discovered", json_object);
 	return host && template
 		       ? member_or_add(json_object_get(host, "inherited"), template, json_object)
@@ -269,7 +259,7 @@ static void add_checks(const struct translation_index *x, const json_t *response
 {
 	const char *list = are_items ? "items" : "httptests";
 	json_t *checks = sorted_by(json_object_get(responses, list), are_items ? "key_" : "name"),
-	       *originals = index_by(json_object(),
+	       *originals = zabbix_index_by(json_object(),
 		       json_object_get(
 			       responses, are_items ? "template_items" : "template_httptests"),
 		       are_items ? "itemid" : "httptestid"),
@@ -295,7 +285,7 @@ static json_t *translate_derived(const struct translation_index *x, const json_t
 	size_t i;
 
 	for (i = 0; i < ARRAY_LEN(lists); i++)
-		index_by(masters, json_object_get(responses, lists[i]), "itemid");
+		zabbix_index_by(masters, json_object_get(responses, lists[i]), "itemid");
 	json_array_foreach (json_object_get(responses, "derived"), i, one) {
 		json_t *item = translate_item(one);
 
@@ -317,9 +307,9 @@ static json_t *translate_derived(const struct translation_index *x, const json_t
 /* The API writes "{123}=0", and gives each function with "$" in place of its item. */
 static json_t *written_expression(const struct translation_index *x, const json_t *trigger)
 {
-	json_t *functions =
-		       index_by(json_object(), json_object_get(trigger, "functions"), "functionid"),
-	       *items = index_by(json_object(), json_object_get(trigger, "items"), "itemid");
+	json_t *functions = zabbix_index_by(
+		       json_object(), json_object_get(trigger, "functions"), "functionid"),
+	       *items = zabbix_index_by(json_object(), json_object_get(trigger, "items"), "itemid");
 	char *out = NULL;
 	size_t size;
 	FILE *to = open_memstream(&out, &size);
@@ -362,8 +352,9 @@ static json_t *translate_trigger(const struct translation_index *x, const json_t
 
 static json_t *translate_triggers(const struct translation_index *x, const json_t *responses)
 {
-	json_t *own = index_by(json_object(), json_object_get(responses, "triggers"), "triggerid"),
-	       *all = index_by(
+	json_t *own = zabbix_index_by(
+		       json_object(), json_object_get(responses, "triggers"), "triggerid"),
+	       *all = zabbix_index_by(
 		       json_copy(own), json_object_get(responses, "other_triggers"), "triggerid"),
 	       *out = json_array(), *one, *link;
 	const char *id;
@@ -384,15 +375,28 @@ static json_t *translate_triggers(const struct translation_index *x, const json_
 	return out;
 }
 
-/* ---- hosts */
-
-/* Version 6.2 has renamed the member. */
-static json_t *groups_of(const json_t *object)
+/* Those of metrics are read without their expressions. */
+static json_t *translate_host_triggers(const struct translation_index *x, const json_t *responses)
 {
-	json_t *groups = json_object_get(object, "hostgroups");
+	json_t *out = json_array(), *one;
+	size_t i;
 
-	return groups ? groups : json_object_get(object, "groups");
+	json_array_foreach (json_object_get(responses, "host_triggers"), i, one) {
+		const json_t *item = json_array_get(json_object_get(one, "items"), 0),
+			     *host = referred(x->hosts, item, "hostid");
+
+		host = host ? host : referred(x->all_hosts, item, "hostid");
+		json_array_append_new(out,
+			copy_fields(
+				json_pack("{s:s, s:s}", "key", member_text_or_empty(item, "key_"),
+					"host",
+					value_text(host, "name", value_text(host, "host", "?"))),
+				one, api_trigger));
+	}
+	return out;
 }
+
+/* ---- hosts */
 
 static json_t *translate_owner(const json_t *in, const struct api_field *fields)
 {
@@ -401,7 +405,7 @@ static json_t *translate_owner(const json_t *in, const struct api_field *fields)
 
 	set_list(out, "templates", copy_list(links, api_link));
 	set_list(out, "macros", copy_list(json_object_get(in, "macros"), api_macro));
-	set_list(out, "groups", sorted_by(groups_of(in), "name"));
+	set_list(out, "groups", sorted_by(zabbix_groups_of(in), "name"));
 	copy_tags(out, in);
 	json_decref(links);
 	return out;
@@ -427,8 +431,9 @@ static void translate_owners(
 	const struct translation_index *x, const json_t *responses, json_t *out)
 {
 	json_t *hosts = sorted_by(json_object_get(responses, "hosts"), "host"),
-	       *proxies = index_by(json_object(), json_object_get(responses, "proxies"), "proxyid"),
-	       *groups = index_by(
+	       *proxies = zabbix_index_by(
+		       json_object(), json_object_get(responses, "proxies"), "proxyid"),
+	       *groups = zabbix_index_by(
 		       json_object(), json_object_get(responses, "proxy_groups"), "proxy_groupid"),
 	       *one;
 	size_t i;
@@ -453,7 +458,7 @@ static void translate_owners(
 json_t *zabbix_translate(const json_t *responses)
 {
 	const struct translation_index x = {json_object(), json_object(),
-		index_by(json_object(), json_object_get(responses, "all_hosts"), "hostid")};
+		zabbix_index_by(json_object(), json_object_get(responses, "all_hosts"), "hostid")};
 	json_t *out = json_object(), *one,
 	       *maintenances = sorted_by(json_object_get(responses, "maintenances"), "name");
 	double metrics = import_number(json_object_get(responses, "item_count")) -
@@ -465,9 +470,11 @@ json_t *zabbix_translate(const json_t *responses)
 	add_checks(&x, responses, true);
 	set_list(out, "derived", translate_derived(&x, responses));
 	set_list(out, "triggers", translate_triggers(&x, responses));
+	set_list(out, "host_triggers", translate_host_triggers(&x, responses));
+	json_object_set(out, "unread", json_object_get(responses, "unread"));
 	set_list(out, "macros", copy_list(json_object_get(responses, "macros"), api_macro));
 	json_array_foreach (maintenances, i, one)
-		json_object_set(one, "groups", groups_of(one));
+		json_object_set(one, "groups", zabbix_groups_of(one));
 	set_list(out, "maintenances", maintenances);
 	json_object_set_new(out, "metrics",
 		json_integer(metrics > 0 && metrics < 1e15 ? (json_int_t)metrics : 0));

@@ -21,38 +21,14 @@
 
 struct conversion {
 	struct import *im;
-	struct zabbix_scope scope;
+	const struct zabbix_scope *scope;
 	int64_t delay_ms;
 	bool is_critical;    /* the current trigger */
 	bool allows_inverse; /* a trigger that fires while the target works is converted */
 	bool has_failure;    /* a converted trigger fires when the check fails */
 	int64_t after_ms;    /* the shortest wait of an outage trigger; -1: there is none */
+	json_t *reasons;     /* why each trigger of the scope was left at first, or null */
 };
-
-int zabbix_severity(const json_t *trigger)
-{
-	static const char *const names[] = {"NOT_CLASSIFIED", "INFO", "WARNING", "AVERAGE", "HIGH",
-		"DISASTER", "0", "1", "2", "3", "4", "5", NULL};
-
-	return name_index(names, value_text(trigger, "priority", ""), 0) % 6;
-}
-
-double zabbix_number(struct import *im, const char *text)
-{
-	static const char suffixes[] = "smhdwKMGT";
-	static const double factors[] = {
-		1, 60, 3600, 86400, 604800, 0x1p10, 0x1p20, 0x1p30, 0x1p40};
-	char *written = zabbix_unquoted(text, strlen(text)), *value = zabbix_expand(im, written),
-	     *end;
-	double number = strtod(value, &end);
-	const char *suffix = *end ? strchr(suffixes, *end) : NULL;
-
-	if (end == value || end[suffix != NULL] || !(fabs(number) < 1e15))
-		number = NAN;
-	free(written);
-	free(value);
-	return suffix ? number * factors[suffix - suffixes] : number;
-}
 
 static bool begins(const json_t *term, const char *prefix)
 {
@@ -129,16 +105,23 @@ static enum zabbix_outcome convert_threshold(
 	int64_t timeout_ms = MINUTE_MS;
 
 	bound = is_loss ? bound : round(bound * 1000);
-	if (import_get(c->im, "timeout") &&
-		duration_parse(value_text(c->im->monitor, "timeout", ""), &timeout_ms) == -1)
+	if (json_array_size(clause) > 1 || *operator!= '>')
 		return ZABBIX_LEFT;
-	if (json_array_size(clause) > 1 || member_enum(term, "function", functions, -1) == -1 ||
-		*operator!= '>' || !(bound >= !is_loss && bound < (is_loss ? 100 : timeout_ms)) ||
-		bound > MINUTE_MS ||
-		!set_threshold(c,
-			expect ? expect : member_or_add(c->im->monitor, "expect", json_object),
-			option, bound, is_loss ? "%" : "ms"))
-		return ZABBIX_LEFT;
+	if (member_enum(term, "function", functions, -1) == -1)
+		return zabbix_leave(c->im, "the function %s() is not converted for this item",
+			member_text_or_empty(term, "function"));
+	if (isnan(bound))
+		return zabbix_leave(c->im, ZABBIX_NO_NUMBER);
+	if ((import_get(c->im, "timeout") &&
+		    duration_parse(value_text(c->im->monitor, "timeout", ""), &timeout_ms) == -1) ||
+		bound < !is_loss || bound >= (is_loss ? 100 : timeout_ms) || bound > MINUTE_MS)
+		return zabbix_leave(c->im, "its threshold is not %s",
+			is_loss ? "a loss below 100%"
+				: "between 1 ms and the timeout, and within a minute");
+	if (!set_threshold(c,
+		    expect ? expect : member_or_add(c->im->monitor, "expect", json_object), option,
+		    bound, is_loss ? "%" : "ms"))
+		return zabbix_leave(c->im, "its threshold conflicts with that of another trigger");
 	char *path = mem_printf("expect.%s", option);
 
 	import_report_field(c->im, IMPORT_APPROXIMATED, FIELD, expect ? "steps" : path,
@@ -192,8 +175,9 @@ static enum zabbix_outcome convert_failed_step(
 	size_t n = json_array_size(value_at(entry, "item.steps"));
 	int64_t first_ms = zabbix_wait_ms(c->im, clause, c->delay_ms, 0, 1);
 
-	if (n > 1 && zabbix_wait_ms(c->im, clause, c->delay_ms, 0, (double)n) == -1)
-		return ZABBIX_LEFT;
+	if (n > 1 && (zabbix_wait_ms(c->im, clause, c->delay_ms, 0, (double)n) == -1) !=
+			     (first_ms == -1))
+		return zabbix_leave(c->im, "it fires only for some steps of the scenario");
 	return note_failure(c, first_ms);
 }
 
@@ -228,7 +212,7 @@ static enum zabbix_outcome convert_status(
 {
 	bool fires[STATUS_MAX + 1];
 
-	if (!expect || !zabbix_evaluate(c->im, clause, c->delay_ms, fires, STATUS_MAX + 1))
+	if (!zabbix_evaluate(c->im, clause, c->delay_ms, fires, STATUS_MAX + 1))
 		return ZABBIX_LEFT;
 	json_t *ranges = remaining_codes(json_object_get(expect, "status"), fires);
 	int good = atoi(value_text(json_array_get(ranges, 0), "", "0")), bad = STATUS_MAX;
@@ -237,7 +221,7 @@ static enum zabbix_outcome convert_status(
 		bad--;
 	if (json_array_size(ranges) == 0 || bad < STATUS_MIN) {
 		json_decref(ranges);
-		return ZABBIX_LEFT;
+		return zabbix_leave(c->im, "it fires for every accepted status code, or for none");
 	}
 	json_object_set_new(expect, "status", ranges);
 	return note_wait(c, zabbix_wait_ms(c->im, clause, c->delay_ms, good, bad));
@@ -251,12 +235,15 @@ static enum zabbix_outcome convert_scenario(
 
 	if (begins(term, "web.test.fail["))
 		return convert_failed_step(c, entry, clause);
+	if (!begins(term, "web.test.rspcode[") && !begins(term, "web.test.time["))
+		return zabbix_leave(c->im,
+			"only the failed step, the status and the time of a scenario are converted");
+	if (!expect)
+		return zabbix_leave(c->im, "its step was not found");
 	if (begins(term, "web.test.rspcode["))
 		return convert_status(c, expect, clause);
-	if (begins(term, "web.test.time[") && expect)
-		return convert_threshold(
-			c, clause, import_get(c->im, "steps") ? expect : NULL, "response_time");
-	return ZABBIX_LEFT;
+	return convert_threshold(
+		c, clause, import_get(c->im, "steps") ? expect : NULL, "response_time");
 }
 
 /* ---- HTTP agents: the item gets no value while the request fails */
@@ -267,7 +254,7 @@ static enum zabbix_outcome convert_agent(
 	const json_t *term = json_array_get(clause, 0);
 
 	if (json_array_size(clause) > 1)
-		return ZABBIX_LEFT;
+		return zabbix_leave(c->im, "it joins comparisons of a response with 'and'");
 	if (!text_same(member_text(term, "function"), "nodata")) {
 		enum zabbix_outcome outcome = zabbix_content(c->im, entry, term, c->is_critical);
 
@@ -324,7 +311,7 @@ static enum zabbix_outcome convert_clause(
 	if (is_agent)
 		return convert_agent(c, entry, clause);
 	if (root != entry)
-		return ZABBIX_LEFT;
+		return zabbix_leave(c->im, "its item depends on a check that is no HTTP agent");
 	if (is_web)
 		return convert_scenario(c, entry, clause);
 	if (begins(term, "icmppingloss"))
@@ -338,50 +325,83 @@ static enum zabbix_outcome convert_clause(
 	return convert_state(c, clause, TYPICAL_S, 0);
 }
 
-/* Returns the most that an alternative has become. *IS_WHOLE: none of this monitor is left. */
-static enum zabbix_outcome convert_trigger(
-	struct conversion *c, const json_t *trigger, bool *is_whole)
+/* Converts the I-th alternative of TRIGGER. Returns false if it is for another monitor. */
+static bool convert_part(struct conversion *c, const json_t *trigger, size_t i, json_t *clause,
+	enum zabbix_outcome *outcome)
 {
-	json_t *clauses = zabbix_clauses(member_text_or_empty(trigger, "expression")), *clause;
-	enum zabbix_outcome most = ZABBIX_LEFT;
+	struct zabbix *z = zabbix_of(c->im);
+	bool has_one_item = simplify(clause);
+	const json_t *term = json_array_get(clause, 0),
+		     *entry = zabbix_scope_entry(c->scope, z, term);
+
+	if (has_one_item && !entry)
+		return false;
+	zabbix_take_part(z, trigger, (int)i);
+	*outcome = has_one_item ? convert_clause(c, entry, clause)
+				: zabbix_leave(c->im, "it joins several items with 'and'");
+	if (*outcome == ZABBIX_LEFT)
+		zabbix_leave(
+			c->im, "it describes neither a failure of the check nor an upper limit");
+	return true;
+}
+
+/* Returns the most that an alternative has become. Sets *WHY, which the caller frees, if something
+ * of this monitor is left. */
+static enum zabbix_outcome convert_trigger(struct conversion *c, const json_t *trigger, char **why)
+{
+	struct zabbix *z = zabbix_of(c->im);
+	json_t *clauses = zabbix_clauses(member_text_or_empty(trigger, "expression")),
+	       *foreign = json_array(), *clause;
+	enum zabbix_outcome most = ZABBIX_LEFT, outcome;
 	size_t i;
 
-	*is_whole = true;
 	c->is_critical = zabbix_severity(trigger) >= SEVERITY_HIGH;
 	json_array_foreach (clauses, i, clause) {
-		bool has_one_item = simplify(clause);
-		const json_t *entry =
-			zabbix_scope_entry(&c->scope, zabbix_of(c->im), json_array_get(clause, 0));
+		bool is_own = convert_part(c, trigger, i, clause, &outcome);
 
-		if (has_one_item && !entry)
-			continue; /* it belongs to another monitor */
-		enum zabbix_outcome outcome =
-			has_one_item ? convert_clause(c, entry, clause) : ZABBIX_LEFT;
-
-		*is_whole &= outcome != ZABBIX_LEFT;
-		most = outcome > most ? outcome : most;
+		json_array_append(foreign, is_own ? json_null() : json_array_get(clause, 0));
+		if (is_own && outcome == ZABBIX_LEFT && !*why)
+			*why = mem_strdup(z->why_left);
+		most = is_own && outcome > most ? outcome : most;
+		mem_set(&z->why_left, NULL);
 	}
-	*is_whole &= most != ZABBIX_LEFT;
+	if (most == ZABBIX_LEFT && !*why)
+		*why = mem_strdup(
+			clauses ? "it uses an item that is calculated from the check"
+				: "its expression has more than simple comparisons of items with constants");
+	json_array_foreach (*why ? NULL : foreign, i, clause)
+		if (!json_is_null(clause))
+			zabbix_pass_part(z, trigger, (int)i, member_text_or_empty(clause, "key"));
+	json_decref(foreign);
 	json_decref(clauses);
 	return most;
 }
 
-/* Converts TRIGGERS, and returns those that are left, a new reference. */
-static json_t *convert_all(struct conversion *c, const json_t *triggers, json_t *outage_triggers)
+/* Converts the triggers of the scope. Returns those that are left as {"trigger", "why"}, a new
+ * reference. */
+static json_t *convert_all(struct conversion *c, const struct zabbix_decision *d)
 {
 	json_t *left = json_array(), *trigger;
-	bool is_whole;
 	size_t i;
 
-	json_array_foreach (triggers, i, trigger) {
-		if (convert_trigger(c, trigger, &is_whole) == ZABBIX_OUTAGE)
-			json_array_append(outage_triggers, trigger);
-		if (!is_whole)
-			json_array_append(left, trigger);
+	json_array_foreach (c->scope->triggers, i, trigger) {
+		char *why = NULL;
+		enum zabbix_outcome outcome = convert_trigger(c, trigger, &why);
+
+		if (!c->allows_inverse)
+			json_array_append_new(c->reasons, why ? json_string(why) : json_null());
+		if (outcome == ZABBIX_OUTAGE)
+			json_array_append(d->outage_triggers, trigger);
+		if (outcome != ZABBIX_LEFT)
+			json_array_append(d->converted, trigger);
+		if (why)
+			json_array_append_new(left, json_pack("{s:O, s:O}", "trigger", trigger,
+							    "why", json_array_get(c->reasons, i)));
 		else if (!import_is_empty(json_object_get(trigger, "recovery_expression")))
 			import_report_field(c->im, IMPORT_APPROXIMATED,
 				FIELD ".recovery_expression", NULL,
 				"the alert closes when the problem ends; alert.recovered_after adds a wait");
+		free(why);
 	}
 	return left;
 }
@@ -397,7 +417,7 @@ static bool may_report_failure(const struct conversion *c, const json_t *trigger
 		may |= !begins(one, "icmppingsec") && !begins(one, "web.test.time[") &&
 		       !begins(one, "web.test.in[") &&
 		       !json_object_get(
-			       zabbix_scope_entry(&c->scope, zabbix_of(c->im), one), "master");
+			       zabbix_scope_entry(c->scope, zabbix_of(c->im), one), "master");
 	json_decref(references);
 	return may;
 }
@@ -406,7 +426,7 @@ static bool may_report_failure(const struct conversion *c, const json_t *trigger
 static void drop_uncertain_wait(struct conversion *c, const json_t *left)
 {
 	for (size_t i = 0; c->after_ms > 0 && i < json_array_size(left); i++) {
-		if (!may_report_failure(c, json_array_get(left, i)))
+		if (!may_report_failure(c, json_object_get(json_array_get(left, i), "trigger")))
 			continue;
 		c->after_ms = 0;
 		import_report_field(c->im, IMPORT_APPROXIMATED, FIELD, NULL,
@@ -417,20 +437,12 @@ static void drop_uncertain_wait(struct conversion *c, const json_t *left)
 static void report_conversion(const struct conversion *c, const json_t *left)
 {
 	char text[DURATION_TEXT_SIZE];
-	const json_t *trigger;
+	const json_t *one;
 	size_t i;
 
-	json_array_foreach (left, i, trigger) {
-		char *name = mem_strdup(value_text(trigger, "name", "?")),
-		     *whole = mem_printf("%s (%s)", name, json_string_value(c->im->item));
-
-		import_report_field(c->im, IMPORT_IMPOSSIBLE, FIELD, NULL,
-			"the trigger '%s' is not converted; accepted: comparisons of one check with constants",
-			name);
-		import_lose(c->im, "trigger", whole);
-		free(name);
-		free(whole);
-	}
+	json_array_foreach (left, i, one)
+		zabbix_lose_trigger(
+			zabbix_of(c->im), json_object_get(one, "trigger"), member_text(one, "why"));
 	if (c->after_ms > 0) {
 		import_set(c->im, "alert.after", json_string(duration_format(c->after_ms, text)));
 		import_report_field(c->im, IMPORT_APPROXIMATED, FIELD, "alert.after",
@@ -439,33 +451,34 @@ static void report_conversion(const struct conversion *c, const json_t *left)
 		import_report_field(c->im, IMPORT_MAPPED, FIELD, NULL,
 			"an alert opens when the quorum votes down");
 	}
-	if (!c->has_failure && json_array_size(c->scope.triggers) > 0)
+	if (!c->has_failure && json_array_size(c->scope->triggers) > 0)
 		import_report_field(c->im, IMPORT_APPROXIMATED, FIELD, NULL,
 			"no converted trigger fires when the target does not respond, but the monitor alerts then");
 }
 
-struct zabbix_decision zabbix_triggers(struct import *im, const json_t *checks)
+struct zabbix_decision zabbix_triggers(
+	struct import *im, const struct zabbix_scope *scope, const json_t *checks)
 {
 	struct conversion c = {.im = im,
+		.scope = scope,
 		.after_ms = -1,
+		.reasons = json_array(),
 		.delay_ms = zabbix_duration_ms(
 			im, value_text(json_array_get(checks, 0), "delay", "1m"))};
-	struct zabbix_decision d = {.outage_triggers = json_array()};
+	struct zabbix_decision d = {json_array(), json_array()};
 
 	c.delay_ms = c.delay_ms > 0 && c.delay_ms <= DAY_MS ? c.delay_ms : MINUTE_MS;
-	zabbix_scope_init(&c.scope, zabbix_of(im), checks);
-	json_t *left = convert_all(&c, c.scope.triggers, d.outage_triggers);
+	json_t *left = convert_all(&c, &d);
 
 	/* Beside a trigger for an outage, one such as "is up again" must not invert the monitor. */
-	if (json_array_size(left) == json_array_size(c.scope.triggers) && !c.has_failure) {
+	if (json_array_size(left) == json_array_size(scope->triggers) && !c.has_failure) {
 		c.allows_inverse = true;
 		json_decref(left);
-		left = convert_all(&c, c.scope.triggers, d.outage_triggers);
+		left = convert_all(&c, &d);
 	}
 	drop_uncertain_wait(&c, left);
 	report_conversion(&c, left);
-	d.is_used = json_array_size(c.scope.triggers) > 0 || c.scope.is_cut;
 	json_decref(left);
-	zabbix_scope_clear(&c.scope);
+	json_decref(c.reasons);
 	return d;
 }

@@ -55,8 +55,12 @@ static bool read_comparison(
 	int function = member_enum(term, "function", function_names, -1),
 	    selects = name_index(names, value_text(json_array_get(arguments, 1), "", ""), -1);
 
-	if (function == -1 || selects == -1)
+	if (function == -1 || selects == -1) {
+		zabbix_leave(im, "the function %s() is not converted%s",
+			member_text_or_empty(term, "function"),
+			function == -1 ? " for this item" : " with this operator");
 		return false;
+	}
 	*c = (struct comparison){.function = (enum function)function,
 		.n_values = count_values(
 			im, value_text(json_array_get(arguments, 0), "", ""), delay_ms),
@@ -64,7 +68,13 @@ static bool read_comparison(
 		.bound = zabbix_number(im, member_text_or_empty(term, "constant")),
 		.count_operator = operators[selects],
 		.count_bound = zabbix_number(im, value_text(json_array_get(arguments, 2), "", ""))};
-	return c->n_values > 0 && !isnan(c->bound) && (function != COUNT || !isnan(c->count_bound));
+	if (c->n_values == 0)
+		zabbix_leave(im, "its period is no known duration or count of at most a week");
+	else if (isnan(c->bound) || (function == COUNT && isnan(c->count_bound)))
+		zabbix_leave(im, ZABBIX_NO_NUMBER);
+	else
+		return true;
+	return false;
 }
 
 /* The result of the function if the newest N_BAD values are BAD, and the others GOOD. */
@@ -95,9 +105,12 @@ static bool read_conjunction(
 	struct import *im, const json_t *clause, int64_t delay_ms, struct conjunction *all)
 {
 	*all = (struct conjunction){.n = json_array_size(clause)};
+	if (all->n > COMPARISONS_MAX) {
+		zabbix_leave(im, "it joins more than %d comparisons", COMPARISONS_MAX);
+		return false;
+	}
 	for (size_t i = 0; i < all->n; i++) {
-		if (i == COMPARISONS_MAX || !read_comparison(im, json_array_get(clause, i),
-						    delay_ms, &all->comparison[i]))
+		if (!read_comparison(im, json_array_get(clause, i), delay_ms, &all->comparison[i]))
 			return false;
 		if (all->comparison[i].n_values > all->n_values)
 			all->n_values = all->comparison[i].n_values;

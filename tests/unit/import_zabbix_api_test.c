@@ -33,6 +33,76 @@ static void a_refusal_names_the_header_that_has_the_token(void **state UNUSED)
 	}
 }
 
+/* ---- actions: the cases that a running Zabbix cannot judge, because they must notify in doubt */
+
+/* The host 1 in the group 5 has a ping, with a trigger of the severity Warning. */
+#define PRINTER(tags)                                                                                         \
+	"all_hosts: [{hostid: '1', host: h}], all_groups: [{groupid: '5', name: G}], "                        \
+	"hosts: [{hostid: '1', host: h, groups: [{name: G}], tags: [" tags "]}], "                            \
+	"items: [&item {itemid: '2', hostid: '1', name: P, type: '3', key_: 'icmpping[192.0.2.1]'}], "        \
+	"triggers: [{triggerid: '3', description: Down, priority: '2', expression: '{4}=0', items: [*item], " \
+	"functions: [{functionid: '4', itemid: '2', function: last, parameter: $}]}], "
+#define KNOWN(tags) PRINTER(tags) "tagged_items: [*item], "
+#define CONDITION(id, type, comparison, value)                                                     \
+	"{formulaid: " id ", conditiontype: '" type "', operator: '" comparison                    \
+	"', value: '" value "'},"
+#define SEVERE   CONDITION("A", "4", "5", "4")
+#define AT_NIGHT CONDITION("B", "6", "4", "1-7,00:00-06:00")
+#define ACTION(type, formula, conditions)                                                          \
+	"{filter: {evaltype: '" type "', formula: '" formula "', conditions: [" conditions "]}}"
+#define ACTIONS(conditions) "actions: [" ACTION("0", "", conditions) "]"
+#define SILENT              NULL
+#define DOUBT               "an action cannot be evaluated"
+#define NONE                "No enabled action reaches anybody"
+
+static void no_guess_silences_a_check(void **state UNUSED)
+{
+	// clang-format off
+	static const struct {
+		const char *responses, *why; /* the first screen says why the monitor notifies */
+	} rows[] = {
+		{KNOWN("") ACTIONS(SEVERE), SILENT},
+		{KNOWN("") ACTIONS(SEVERE AT_NIGHT), SILENT},
+		{KNOWN("") ACTIONS(AT_NIGHT), DOUBT},
+		{KNOWN("") "actions: [" ACTION("2", "", SEVERE AT_NIGHT) "]", DOUBT},
+		{KNOWN("") "actions: [" ACTION("3", "A and not B", SEVERE AT_NIGHT) "]", SILENT},
+		{KNOWN("") "actions: [" ACTION("3", "A or not B", SEVERE AT_NIGHT) "]", DOUBT},
+		{KNOWN("") "actions: [" ACTION("3", "A and (B", SEVERE AT_NIGHT) "]", DOUBT},
+		{KNOWN("") "actions: [" ACTION("3", "A xor B", SEVERE AT_NIGHT) "]", DOUBT},
+		{KNOWN("") "actions: [" ACTION("3", "A and C", SEVERE) "]", DOUBT},
+		{KNOWN("") "actions: [" ACTION("9", "", SEVERE) "]", DOUBT},
+		{KNOWN("") "actions: [" ACTION("0", "", SEVERE) ", {}]", DOUBT},
+		{KNOWN("") "actions: [" ACTION("0", "", SEVERE) ", {eventsource: '4', filter: {conditions: [" SEVERE "]}}]", DOUBT},
+		{KNOWN("") ACTIONS(CONDITION("A", "4", "99", "4")), DOUBT},
+		{KNOWN("") ACTIONS(CONDITION("A", "0", "1", "5")), SILENT},
+		{KNOWN("") ACTIONS(CONDITION("A", "0", "0", "6")), DOUBT},
+		{KNOWN("{tag: a}") ACTIONS(CONDITION("A", "25", "0", "page")), SILENT},
+		{KNOWN("{tag: '{$A}'}") ACTIONS(CONDITION("A", "25", "0", "page")), DOUBT},
+		{KNOWN("{tag: 'page '}") ACTIONS(CONDITION("A", "25", "0", "page")), DOUBT},
+		{PRINTER("") ACTIONS(CONDITION("A", "25", "0", "page")), DOUBT},
+		{PRINTER("") "tagged_items: [{itemid: '2', templateid: '8'}], " ACTIONS(CONDITION("A", "25", "0", "page")), DOUBT},
+		{PRINTER("") "tagged_items: [{itemid: '2', flags: '4'}], templates: [{templateid: '9', tags: [{tag: page}]}], "
+			ACTIONS(CONDITION("A", "25", "0", "page")), DOUBT},
+		{KNOWN("") "actions: []", NONE},
+		{KNOWN("") "actions: [{status: '1', filter: {conditions: [" SEVERE "]}}]", NONE},
+		{KNOWN("") "users: [{userid: '1', medias: []}], actions: [{operations: [{opmessage_usr: [{userid: '1'}]}]}]", NONE},
+	};
+	// clang-format on
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		char *text = mem_printf("zabbix_api: {%s}", rows[i].responses);
+		struct ran r = import_text("zabbix", text);
+
+		assert_int_equal(r.status, CLI_OK);
+		*strstr(r.err, "---- Details") = '\0';
+		if ((strstr(r.out, "notify: nobody") && strstr(r.out, "silent: true")) !=
+			!rows[i].why)
+			fail_msg("row %zu:\n%s", i, r.out);
+		assert_contains(r.err, rows[i].why ? rows[i].why : "Silent:  1 monitor: h: P");
+		ran_free(&r);
+		free(text);
+	}
+}
+
 /* ---- maintenance */
 
 static size_t n_lookups;
@@ -86,6 +156,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_refusal_names_the_header_that_has_the_token),
+		cmocka_unit_test(no_guess_silences_a_check),
 		cmocka_unit_test(maintenance_takes_linear_work),
 	};
 

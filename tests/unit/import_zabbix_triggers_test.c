@@ -57,7 +57,7 @@ static void triggers_become_options(void **state UNUSED)
 	// clang-format off
 	static const struct {
 		const char *checks, *expression;
-		const char *path, *wanted; /* NULL: the report names the trigger */
+		const char *path, *wanted; /* no path: the report names the trigger, for this reason */
 	} rows[] = {
 		{PING, "max(/h/icmpping,#3)=0", "alert.after", "2m"},
 		{PING, "min(/h/icmpping,#3)=0", "alert.after", "none"},
@@ -65,15 +65,19 @@ static void triggers_become_options(void **state UNUSED)
 		{PING, "avg(/h/icmpping,10m)<0.5", "alert.after", "5m"},
 		{PING, "sum(/h/icmpping,#5)<=1", "alert.after", "3m"},
 		{PING, "count(/h/icmpping,10m,\"eq\",\"0\")>=9", "alert.after", "8m"},
-		{PING, "max(/h/icmpping,#9)=0 or max(/h/icmpping,#4)=0 or last(/h/agent.ping)=0", "alert.after", "3m"},
+		{PING, "max(/h/icmpping,#9)=0 or max(/h/icmpping,#4)=0", "alert.after", "3m"},
 		{PING, "min(/h/icmppingloss,#2)=100", "alert.after", "1m"},
 		{PING, "min(/h/icmppingloss,5m)>20 and min(/h/icmppingloss,5m)<100", "expect.loss.critical", "20%"},
-		{PING, "max(/h/icmpping,#3)=0 and time()>080000", NULL, NULL},
-		{PING, "max(/h/icmpping,#3)=0 and last(/other/icmpping)=1", NULL, NULL},
-		{PING, "(last(/h/icmpping)=0 or last(/h/icmppingloss)>5) and last(/h/icmpping,#2)=0", NULL, NULL},
-		{PING, "max(/h/icmpping,5m:now-1h)=0", NULL, NULL},
-		{PING, "max(/h/icmpping,{$UNKNOWN})=0", NULL, NULL},
-		{PING, "change(/h/icmpping)<0", NULL, NULL},
+		{PING, "max(/h/icmpping,#3)=0 and time()>080000", NULL, "more than simple comparisons"},
+		{PING, "max(/h/icmpping,#3)=0 and last(/other/icmpping)=1", NULL, "joins several items"},
+		{PING, "(last(/h/icmpping)=0 or last(/h/icmppingloss)>5) and last(/h/icmpping,#2)=0", NULL, "more than simple comparisons"},
+		{PING, "max(/h/icmpping,5m:now-1h)=0", NULL, "its period is no known"},
+		{PING, "max(/h/icmpping,{$UNKNOWN})=0", NULL, "its period is no known"},
+		{PING, "change(/h/icmpping)<0", NULL, "change() is not converted"},
+		{PING, "last(/h/icmpping)>1", NULL, "neither a failure of the check nor an upper limit"},
+		{PING, "last(/h/icmpping)={$UNKNOWN}", NULL, "no known number"},
+		{PING, "last(/h/icmpping)=0 or last(/h/agent.ping)=0", NULL, "a part of it needs the item agent.ping"},
+		{PORT, "last(/h/net.tcp.service.perf[ssh])>2 or last(/h/net.tcp.service.perf[ssh])>3", NULL, "conflicts with"},
 		{PORT, "last(/h/net.tcp.service.perf[ssh])>0.5", "expect.response_time.critical", "500ms"},
 		{PORT, "max(/h/net.tcp.service.perf[ssh],#2)=0", "alert.after", "1m"},
 		{PORT, "last(/h/net.tcp.service[ssh])=0", "name", "h: P"},
@@ -82,22 +86,26 @@ static void triggers_become_options(void **state UNUSED)
 		{WEB, CODE "<>200", "expect.status", "[200]"},
 		{WEB, CODE "<>200 and " CODE "<>301", "expect.status", "[200, 301]"},
 		{WEB, CODE "=204 or " CODE ">=300", "expect.status", "[200-203, 205-299]"},
-		{WEB, CODE ">0", NULL, NULL},
+		{WEB, CODE ">0", NULL, "every accepted status code"},
 		{WEB, "last(/h/web.test.time[\"A, b\",S,resp])>2s", "expect.response_time.critical", "2000ms"},
-		{WEB, "last(/h/web.test.time[\"A, b\",S,resp])>20", NULL, NULL},
-		{WEB, "last(/h/web.test.in[\"A, b\",,bps])<10K", NULL, NULL},
-		{STEPS, "last(/h/web.test.fail[W])=1", NULL, NULL},
+		{WEB, "last(/h/web.test.time[\"A, b\",S,resp])>20", NULL, "not between 1 ms and the timeout"},
+		{WEB, "last(/h/web.test.in[\"A, b\",,bps])<10K", NULL, "only the failed step"},
+		{STEPS, "last(/h/web.test.fail[W])=1", NULL, "only for some steps"},
 		{AGENT(""), "nodata(/h/a,3m)=1", "alert.after", "2m"},
 		{AGENT(""), "find(/h/a,,\"like\",\"UP\")=0", "expect.body_contains", "[UP]"},
 		{AGENT(""), "find(/h/a,,\"like\",\"say \\\"no\\\")\")=1", "expect.body_not_contains", "[\"say \\\"no\\\")\"]"},
 		{AGENT(""), "find(/h/a,,\"iregexp\",\"^ok\")<>1", "expect.body_regex", "[(?mi)^ok]"},
 		{AGENT(""), "last(/h/a)=\"down\"", "expect.body_not_regex", "[\"\\\\A\\\\s*down\\\\s*\\\\z\"]"},
-		{AGENT(""), "find(/h/a,,\"regexp\",\"@Errors\")=1", NULL, NULL},
-		{AGENT(", retrieve_mode: BOTH"), "find(/h/a,,\"like\",\"HTTP/1.1 200\")=0", NULL, NULL},
-		{AGENT(", preprocessing: [{type: JAVASCRIPT, parameters: [x]}]"), "last(/h/a)=0", NULL, NULL},
+		{AGENT(""), "find(/h/a,,\"regexp\",\"@Errors\")=1", NULL, "a global regular expression"},
+		{AGENT(", retrieve_mode: BOTH"), "find(/h/a,,\"like\",\"HTTP/1.1 200\")=0", NULL, "has the headers"},
+		{AGENT(", preprocessing: [{type: JAVASCRIPT, parameters: [x]}]"), "last(/h/a)=0", NULL, "preprocessing step JAVASCRIPT"},
 		{JSON, "last(/h/a)<>\"UP\"", "expect.json", "[{\"pointer\": \"/s\", \"equals\": \"UP\"}]"},
+		{JSON, "min(/h/a,5m)>1", NULL, "it uses min() with a period"},
+		{JSON, "last(/h/a)>1 and last(/h/a)<5", NULL, "joins comparisons of a response"},
+		{AGENT(", preprocessing: [{type: JSONPATH, parameters: ['$.a.length()']}]"), "last(/h/a)=0", NULL, "more than names and indexes"},
+		{AGENT("}, {name: C, type: CALCULATED, key: c, params: 'last(//a)'"), "last(/h/c)=0", NULL, "is calculated from the check"},
 		{JSON, "last(/h/a)>1K", "expect.value.above.critical", "1024.0"},
-		{JSON, "last(/h/a)<>\"{$UNKNOWN}\"", NULL, NULL},
+		{JSON, "last(/h/a)<>\"{$UNKNOWN}\"", NULL, "has an unknown macro"},
 	};
 	// clang-format on
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
@@ -115,6 +123,8 @@ static void triggers_become_options(void **state UNUSED)
 			fail_msg("%s: %s", rows[i].expression, report);
 		if (rows[i].path)
 			assert_option(file, rows[i].path, rows[i].wanted, rows[i].expression);
+		else
+			assert_contains(strstr(report, "[high] 'Bad' (h: "), rows[i].wanted);
 		json_decref(file);
 		free(host);
 		free(more);
@@ -140,6 +150,45 @@ static void a_trigger_that_is_left_is_not_delayed(void **state UNUSED)
 		free(more);
 		free(report);
 	}
+}
+
+#define TRIGGER(name, severity, expression)                                                        \
+	"{name: " name ", priority: " severity ", expression: '" expression "'},"
+
+static void the_first_screen_names_what_stops(void **state UNUSED)
+{
+	// clang-format off
+	static const char hosts[] =
+		"  - {host: h, interfaces: [{ip: 192.0.2.1}], " PING "}\n"
+		"  - {host: w, " STEPS "}\n"
+		"  - {host: a, templates: [{name: T}]}\n"
+		"  - {host: b, templates: [{name: T}]}\n"
+		"  - {host: retired, status: DISABLED, templates: [{name: T}]}",
+	more[] =
+		"  templates: [{template: T, items: [{name: D, key: 'db.ping[me,open-sesame]', triggers: ["
+			TRIGGER("Silence", "HIGH", "nodata(/T/db.ping[me,open-sesame],5m)=1") "]}]}]\n"
+		"  triggers: ["
+			TRIGGER("One", "INFO", "change(/w/web.test.fail[W])=1") TRIGGER("Two", "INFO", "change(/w/web.test.fail[W])=2")
+			TRIGGER("Three", "INFO", "change(/w/web.test.fail[W])=3") TRIGGER("Four", "INFO", "change(/w/web.test.fail[W])=4")
+			TRIGGER("Either", "DISASTER", "max(/h/icmpping,#4)=0 or last(/w/web.test.fail[W])>0")
+			TRIGGER("Half", "DISASTER", "max(/h/icmpping,#5)=0 or last(/h/agent.ping)=0") "]";
+	// clang-format on
+	char *report;
+	json_t *file = convert(hosts, more, &report);
+
+	assert_option(file, "alert.after", "3m", "the alternatives of the ping");
+	assert_contains(report, "2 unmonitored hosts: a, b ");
+	assert_contains(report,
+		"The most severe come first. "
+		"[disaster] 'Half' (h: P): a part of it needs the item agent.ping, which is not imported. "
+		"[high] 'Silence' (a: D, b: D): it needs the item db.ping[...], which is not imported. "
+		"[information] 'One' (w: W)");
+	assert_contains(report, "And 1 more, which the details begin with.");
+	assert_contains(strstr(report, "---- Details"), "[information] 'Four' (w: W)");
+	assert_lacks(report, "Either");
+	assert_lacks(report, "open-sesame");
+	json_decref(file);
+	free(report);
 }
 
 #define URL(url)   "httptests: [{name: W, steps: [{name: S, url: '" url "'}]}]"
@@ -268,6 +317,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(triggers_become_options),
 		cmocka_unit_test(a_trigger_that_is_left_is_not_delayed),
+		cmocka_unit_test(the_first_screen_names_what_stops),
 		cmocka_unit_test(macros_are_replaced_or_pause),
 		cmocka_unit_test(dependencies_stay_within_the_limits),
 		cmocka_unit_test(labels_stay_within_the_limits),
