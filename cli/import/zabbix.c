@@ -243,6 +243,8 @@ static void report_api(struct import *im, const json_t *export)
 {
 	static const char *const parts[][2] = {
 		{"actions", "Actions could not be read, so every check with a trigger notifies"},
+		{"timeouts",
+			"The global timeouts could not be read, so no inherited timeout is converted"},
 		{"host_triggers",
 			"The triggers of metrics could not be read, so they are not named"},
 		{"tagged_items",
@@ -274,6 +276,7 @@ static json_t *exports_of(struct import *im)
 		const json_t *responses = json_object_get(root, "zabbix_api");
 
 		zabbix_of(im)->has_actions = zabbix_judge_triggers(responses);
+		zabbix_resolve_timeouts(responses);
 		json_array_append_new(exports, zabbix_translate(responses));
 	}
 	return exports;

@@ -112,7 +112,8 @@ static void read_hosts(struct zabbix_rpc *s, const json_t *ids)
 	char *host = mem_printf(
 		"{'output':['hostid','host','name','status',%s],'selectInterfaces':'extend','%s':['name']," LINKS
 		"}",
-		s->version >= 700 ? "'proxyid','proxy_groupid'" : "'proxy_hostid'",
+		s->version >= 700 ? "'proxyid','proxy_groupid','assigned_proxyid'"
+				  : "'proxy_hostid'",
 		s->version >= 602 ? "selectHostGroups" : "selectGroups");
 
 	zabbix_rpc_keep(s, "hosts",
@@ -202,6 +203,8 @@ static void read_triggers(struct zabbix_rpc *s)
 	json_decref(seen);
 }
 
+#define TIMEOUTS "'timeout_simple_check','timeout_http_agent'"
+
 static void read_settings(struct zabbix_rpc *s, const json_t *host_ids)
 {
 	char *maintenance = mem_printf(
@@ -216,9 +219,11 @@ static void read_settings(struct zabbix_rpc *s, const json_t *host_ids)
 		zabbix_rpc_call(s, "maintenance.get", zabbix_rpc_parameters(maintenance)));
 	zabbix_rpc_keep(s, "proxies",
 		zabbix_rpc_call(s, "proxy.get",
-			zabbix_rpc_parameters(s->version >= 700
-						      ? "{'output':['proxyid','name']}"
-						      : "{'output':['proxyid','host']}")));
+			zabbix_rpc_parameters(
+				s->version >= 700
+					? "{'output':['proxyid','name','custom_timeouts'," TIMEOUTS
+					  "]}"
+					: "{'output':['proxyid','host']}")));
 	if (s->version >= 700)
 		zabbix_rpc_keep(s, "proxy_groups",
 			zabbix_rpc_call(s, "proxygroup.get",
@@ -229,6 +234,13 @@ static void read_settings(struct zabbix_rpc *s, const json_t *host_ids)
 }
 
 /* ---- what the import can do without */
+
+static void read_timeouts(struct zabbix_rpc *s, const json_t *host_ids UNUSED)
+{
+	json_object_set_new(s->out, "timeouts",
+		zabbix_rpc_call(
+			s, "settings.get", zabbix_rpc_parameters("{'output':[" TIMEOUTS "]}")));
+}
 
 static void read_actions(struct zabbix_rpc *s, const json_t *host_ids UNUSED)
 {
@@ -334,6 +346,8 @@ json_t *zabbix_fetch(const struct import_server *server, FILE *err)
 	read_derived(&s);
 	read_triggers(&s);
 	read_settings(&s, host_ids);
+	if (s.version >= 700)
+		read_optional(&s, "timeouts", read_timeouts, host_ids);
 	read_optional(&s, "actions", read_actions, host_ids);
 	read_optional(&s, "host_triggers", read_host_triggers, host_ids);
 	if (has_tag_condition(json_object_get(s.out, "actions")))

@@ -233,6 +233,10 @@ void zabbix_http_agent(struct import *im, json_t *item);
  * after printing the error to ERR. */
 json_t *zabbix_fetch(const struct import_server *server, FILE *err);
 
+/* ---- zabbix_timeout.c */
+/* Adds the member "resolved_timeout" to the items in RESPONSES, if these have global timeouts. */
+void zabbix_resolve_timeouts(const json_t *responses);
+
 /* ---- zabbix_translate.c */
 /*
  * RESPONSES in the form of an export, a new reference. A host has the checks of each template in

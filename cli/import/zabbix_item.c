@@ -233,10 +233,13 @@ static void convert_timeout(struct import *im, const char *field, const json_t *
 {
 	int64_t ms = zabbix_duration_ms(im, value_text(value, "", ""));
 
-	if (ms > 0 && !import_get(im, "ping"))
+	if (import_get(im, "ping") || import_is_empty(value))
+		import_ignored(im, field, value);
+	else if (ms > 0)
 		import_map(im, field, "timeout", json_sprintf("%llds", (long long)ms / 1000));
 	else
-		import_ignored(im, field, value);
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"the default applies; accepted: a duration, or a macro whose value is known");
 }
 
 static void convert_preprocessing(struct import *im, const char *field, const json_t *value)

@@ -34,7 +34,8 @@ struct api_field {
 static const struct api_field
 	api_item[] = {TEXT("name"), {"type", NULL, "0=ZABBIX_PASSIVE 3=SIMPLE 7=ZABBIX_ACTIVE 15=CALCULATED 18=DEPENDENT 19=HTTP_AGENT", NULL},
 		{"key_", NULL, NULL, "key"}, {"delay", "1m", NULL, NULL}, STATUS, TEXT("params"), TEXT("description"),
-		{"timeout", "3s", NULL, NULL}, {"interfaceid", "0", NULL, "interface_ref"}, {0}},
+		{"timeout", "3s", NULL, NULL}, {"resolved_timeout", NULL, NULL, "timeout"},
+		{"interfaceid", "0", NULL, "interface_ref"}, {0}},
 	api_agent[] = {LOGIN("authtype"), TEXT("username"), TEXT("password"), TEXT("url"), TEXT("posts"),
 		FLAG("follow_redirects", "1"), {"post_type", "0", "2=JSON 3=XML", NULL}, MODE,
 		{"request_method", "0", "1=POST 2=PUT 3=HEAD", NULL}, {"output_format", "0", "1=JSON", NULL}, CONNECTION, {0}},

@@ -79,6 +79,8 @@ def test_import_zabbix_names(lab: Lab) -> None:
     lacking = ("stock", "items-off", "triggers-off", "port", "global-text", "Requests ü: ICMP ping", "Requests ü: Time")  # inherited changes, global macros
     for name, monitor in live.items():
         monitor["labels"].pop("notify", None)
+        if zabbix.version >= (7, 0) and "ping" not in monitor:
+            exported[name].setdefault("timeout", "3s")  # the global one
         if not name.startswith(lacking) and (has_passwords or "auth" not in monitor.get("request", {})):
             equal(monitor, exported[name], f"{name} from the API and from the export")
     output = apply(lab, c)
@@ -98,6 +100,17 @@ PERIODS: list[tuple[dict[str, int], list[str] | None]] = [
     ({"timeperiod_type": 3, "every": 2, "dayofweek": 1}, None),
     ({"timeperiod_type": 4, "month": 0b1001, "day": 1}, None),
 ]
+
+
+def check_inherited_timeouts(lab: Lab, c: Coordinator, zabbix: Zabbix, proxy: str) -> None:
+    kinds = [name for name in zabbix.call("proxy.get", proxyids=proxy)[0] if name.startswith("timeout_")]
+    zabbix.call("proxy.update", proxyid=proxy, custom_timeouts=1, **{**dict.fromkeys(kinds, "5s"), "timeout_http_agent": "6s"})
+    zabbix.call("settings.update", timeout_simple_check="7s", timeout_http_agent="8s")
+    group = zabbix.create("hostgroup", name="Timeouts")
+    for host in (Host(zabbix, "far", "10.77.2.8", group, monitored_by=1, proxyid=proxy), Host(zabbix, "near", "10.77.2.9", group)):
+        host.agent().item("net.tcp.service[ssh]").item("net.tcp.service[tcp,,1]", timeout="3s")
+    monitors, _ = convert(lab, c, zabbix, f"{zabbix.url} --group Timeouts")
+    equal([monitor["timeout"] for monitor in monitors.values()], ["5s", "3s", "6s", "7s", "3s", "8s"], "the timeouts")
 
 
 @needs("zabbix", "servers", "root", seconds=25)
@@ -131,6 +144,8 @@ def test_import_zabbix_api(lab: Lab) -> None:
     equal({m["reason"]: [m["every"], m["at"], m["for"], m["zone"]] for m in c.api.items("/api/v1/maintenances")},
           {f"window {i}": [days, "02:30", "90m", "Asia/Tokyo"] for i, (_, days) in enumerate(PERIODS) if days}, "the windows")
     equal(c.api.must("GET", "/api/v1/monitors/desk:%20icmpping/receivers").get("silent_route"), "zabbix-not-classified", "the offered route")
+    if zabbix.version >= (7, 0):
+        check_inherited_timeouts(lab, c, zabbix, proxy)
 
     admin = zabbix.create("user", username="ann", passwd="Plum-7-orchard", roleid="2", usrgrps=[{"usrgrpid": "7"}])
     port = free_port()

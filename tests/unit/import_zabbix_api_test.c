@@ -103,6 +103,38 @@ static void no_guess_silences_a_check(void **state UNUSED)
 	}
 }
 
+/* ---- timeouts */
+
+#define AGENT "type: '19', key_: a, url: 'http://h.example/'"
+#define PORT  "type: '3', key_: 'net.tcp.service[tcp,h.example,1]'"
+
+static void an_item_inherits_its_timeout(void **state UNUSED)
+{
+	static const char *const rows[][3] = {{"proxyid: '0'", AGENT, "  timeout: 30s\n"},
+		{"proxyid: '0'", PORT, "  timeout: 3s\n"},
+		{"proxyid: '0'", AGENT ", timeout: 3s", "  timeout: 3s\n"},
+		{"proxyid: '7'", AGENT, "  timeout: 40s\n"},
+		{"proxyid: '7'", PORT ", timeout: 9s", "  timeout: 9s\n"},
+		{"proxyid: '7', macros: [{macro: '{$WAIT}', value: '8'}]", PORT, "  timeout: 8s\n"},
+		{"proxyid: '7'", PORT, "a macro whose value is known"},
+		{"proxyid: '8'", AGENT, "  timeout: 30s\n"},
+		{"proxyid: '0', assigned_proxyid: '7'", AGENT, "  timeout: 40s\n"}};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		char *text = mem_printf(
+			"zabbix_api: {timeouts: {timeout_simple_check: 3s, timeout_http_agent: 30s}, proxies: ["
+			"{proxyid: '7', custom_timeouts: '1', timeout_simple_check: '{$WAIT}', timeout_http_agent: 40s},"
+			"{proxyid: '8', custom_timeouts: '0', timeout_http_agent: 50s}],"
+			"hosts: [{hostid: '1', host: h, %s}], items: [{hostid: '1', name: I, %s}]}",
+			rows[i][0], rows[i][1]);
+		struct ran r = import_text("zabbix", text);
+
+		assert_contains(*rows[i][2] == ' ' ? r.out : r.err, rows[i][2]);
+		ran_free(&r);
+		free(text);
+	}
+}
+
 /* ---- maintenance */
 
 static size_t n_lookups;
@@ -157,6 +189,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_refusal_names_the_header_that_has_the_token),
 		cmocka_unit_test(no_guess_silences_a_check),
+		cmocka_unit_test(an_item_inherits_its_timeout),
 		cmocka_unit_test(maintenance_takes_linear_work),
 	};
 
