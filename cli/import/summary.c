@@ -20,7 +20,7 @@
 #define LIST_COLUMNS    52
 #define SECRETS_SHOWN   3
 #define COMMANDS_SHOWN  6
-#define PAGES_SHOWN     5
+#define PAGES_SHOWN     4
 #define TESTS_SEPARATED 2
 
 void import_lose(struct import *im, const char *kind, const char *name)
@@ -193,29 +193,22 @@ static void print_losses(const struct import *im, FILE *out)
 			out, &title, "\"Not possible\" below has the reasons, and lost settings.");
 }
 
-/* Prints the lost pages from FIRST on, and at most N_MAX of them (0: all). */
-static void print_lost_pages(
-	const struct import *im, FILE *out, size_t first, size_t n_max, const char *rest)
+/* Prints at most N_MAX of them (0: all). MORE says where the others are. */
+static void print_lost_pages(const struct import *im, FILE *out, size_t n_max, const char *more)
 {
-	size_t n = json_array_size(im->lost_pages), i;
-	const char *title = "";
-
-	for (i = first; i < n && (n_max == 0 || i < first + n_max); i++)
-		print_paragraph(
-			out, &title, "%s", json_string_value(json_array_get(im->lost_pages, i)));
-	if (i < n)
-		print_paragraph(out, &title, "And %zu more, which %s.", n - i, rest);
-}
-
-static void print_stopping_pages(const struct import *im, FILE *out)
-{
+	size_t n = json_array_size(im->lost_pages), shown = n_max > 0 && n > n_max ? n_max : n;
+	char *count =
+		shown < n ? mem_printf(" (%zu of %zu; see %s)", shown, n, more) : mem_strdup("");
 	const char *title = "Stop:";
 
-	if (json_array_size(im->lost_pages) > 0)
+	if (n > 0)
 		print_paragraph(out, &title,
-			"These triggers can notify in %s, and are lost. The most severe come first.",
-			im->format->title);
-	print_lost_pages(im, out, 0, PAGES_SHOWN, "the details begin with");
+			"Lost triggers that can notify in %s, by severity%s:", im->format->title,
+			count);
+	for (size_t i = 0; i < shown; i++)
+		print_paragraph(
+			out, &title, "%s", json_string_value(json_array_get(im->lost_pages, i)));
+	free(count);
 }
 
 static void print_private(const struct import_private *p, FILE *out)
@@ -381,7 +374,7 @@ void import_print_summary(const struct import *im, FILE *out, const struct impor
 	print_counts(im, out);
 	print_quiet_monitors(im, out);
 	print_losses(im, out);
-	print_stopping_pages(im, out);
+	print_lost_pages(im, out, PAGES_SHOWN, "the details");
 	print_private(&p, out);
 	print_remarks(im, out);
 	print_commands(im, &p, out, files);
@@ -413,9 +406,10 @@ void import_print_whole_lists(const struct import *im, FILE *out, int names_max)
 	struct import_private p;
 
 	import_private_init(&p, im);
-	if (json_array_size(im->lost_pages) > PAGES_SHOWN)
-		fputs("\nMore lost triggers that can notify:\n", out);
-	print_lost_pages(im, out, PAGES_SHOWN, (size_t)names_max, "--report FILE lists");
+	if (json_array_size(im->lost_pages) > PAGES_SHOWN) {
+		fputc('\n', out);
+		print_lost_pages(im, out, (size_t)names_max, "--report FILE");
+	}
 	print_whole_list(out, "Paused monitors", monitor_names(im, is_paused_monitor), names_max);
 	print_whole_list(out, "Silent monitors", monitor_names(im, is_silent_monitor), names_max);
 	print_whole_list(out, "Private targets", keys_of(p.targets), names_max);

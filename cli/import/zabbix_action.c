@@ -157,35 +157,44 @@ static enum zabbix_truth meets_any(const struct evaluation *e, const json_t *lik
 	return any;
 }
 
+/* With BY_TYPE, one condition of each type suffices. */
+static enum zabbix_truth meets_all(const struct evaluation *e, bool by_type)
+{
+	enum zabbix_truth all = ZABBIX_YES;
+	json_t *types = json_object(), *one;
+	size_t i;
+
+	json_array_foreach (e->conditions, i, one) {
+		const char *type = member_text_or_empty(one, "conditiontype");
+
+		if (!by_type)
+			all = zabbix_and(all, zabbix_event_meets(e->index, e->trigger, one));
+		else if (!json_object_get(types, type))
+			all = zabbix_and(all, meets_any(e, one));
+		json_object_set_new(types, type, json_null());
+	}
+	json_decref(types);
+	return all;
+}
+
 static enum zabbix_truth passes_filter(
 	const json_t *index, const json_t *trigger, const json_t *filter)
 {
 	struct evaluation e = {index, trigger, json_object_get(filter, "conditions"),
 		member_text_or_empty(filter, "formula"), false};
 	int64_t type = zabbix_integer(filter, "evaltype");
-	enum zabbix_truth all = ZABBIX_YES;
-	json_t *types = json_object(), *one;
-	size_t i;
 
-	if (type > FORMULA || !json_is_array(e.conditions)) {
-		all = ZABBIX_MAYBE;
-	} else if (type == FORMULA) {
-		all = evaluate_formula(&e, 0);
-		all = e.is_invalid || *e.at ? ZABBIX_MAYBE : all;
-	} else if (type == ANY_CONDITION && json_array_size(e.conditions) > 0) {
-		all = meets_any(&e, NULL);
-	}
-	json_array_foreach (type <= ALL_CONDITIONS ? e.conditions : NULL, i, one) {
-		const char *kind = member_text_or_empty(one, "conditiontype");
+	if (type > FORMULA || !json_is_array(e.conditions))
+		return ZABBIX_MAYBE;
+	if (json_array_size(e.conditions) == 0)
+		return ZABBIX_YES;
+	if (type == ANY_CONDITION)
+		return meets_any(&e, NULL);
+	if (type != FORMULA)
+		return meets_all(&e, type == AND_BETWEEN_TYPES);
+	enum zabbix_truth result = evaluate_formula(&e, 0);
 
-		if (type == ALL_CONDITIONS)
-			all = zabbix_and(all, zabbix_event_meets(index, trigger, one));
-		else if (!json_object_get(types, kind))
-			all = zabbix_and(all, meets_any(&e, one));
-		json_object_set_new(types, kind, json_null());
-	}
-	json_decref(types);
-	return all;
+	return e.is_invalid || *e.at ? ZABBIX_MAYBE : result;
 }
 
 /* ---- actions */

@@ -59,8 +59,8 @@ static void report_quiet_triggers(struct import *im, const json_t *converted)
 static void report_doubt(struct import *im)
 {
 	import_report_field(im, IMPORT_APPROXIMATED, "actions", NULL,
-		"the monitor notifies, because an action may select it. Only the severity, the host, host "
-		"groups and tags without macros are evaluated, and no action of a service");
+		"the monitor notifies, because an action may select it. Conditions are evaluated only for the "
+		"severity, the host, host groups, and tags without macros. Actions for services are not evaluated");
 	import_remark(im,
 		"Some monitors notify because an action cannot be evaluated; see 'actions' below.");
 }

@@ -376,24 +376,26 @@ static json_t *translate_triggers(const struct translation_index *x, const json_
 	return out;
 }
 
-/* Those of metrics are read without their expressions. */
+/* Those of metrics are read without their expressions. The API gives no order. */
 static json_t *translate_host_triggers(const struct translation_index *x, const json_t *responses)
 {
-	json_t *out = json_array(), *one;
+	json_t *all = json_array(), *one;
 	size_t i;
 
 	json_array_foreach (json_object_get(responses, "host_triggers"), i, one) {
-		const json_t *item = json_array_get(json_object_get(one, "items"), 0),
-			     *host = referred(x->hosts, item, "hostid");
+		json_t *items = sorted_by(json_object_get(one, "items"), "key_"),
+		       *item = json_array_get(items, 0), *host = referred(x->hosts, item, "hostid");
 
 		host = host ? host : referred(x->all_hosts, item, "hostid");
-		json_array_append_new(out,
-			copy_fields(
-				json_pack("{s:s, s:s}", "key", member_text_or_empty(item, "key_"),
-					"host",
-					value_text(host, "name", value_text(host, "host", "?"))),
-				one, api_trigger));
+		json_t *trigger = json_pack("{s:s, s:s}", "key", member_text_or_empty(item, "key_"),
+			"host", value_text(host, "name", value_text(host, "host", "?")));
+
+		json_array_append_new(all, copy_fields(trigger, one, api_trigger));
+		json_decref(items);
 	}
+	json_t *out = sorted_by(all, "host");
+
+	json_decref(all);
 	return out;
 }
 

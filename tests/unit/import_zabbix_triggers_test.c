@@ -179,11 +179,10 @@ static void the_first_screen_names_what_stops(void **state UNUSED)
 	assert_option(file, "alert.after", "3m", "the alternatives of the ping");
 	assert_contains(report, "2 unmonitored hosts: a, b ");
 	assert_contains(report,
-		"The most severe come first. "
+		"by severity (4 of 6; see the details): "
 		"[disaster] 'Half' (h: P): a part of it needs the item agent.ping, which is not imported. "
 		"[high] 'Silence' (a: D, b: D): it needs the item db.ping[...], which is not imported. "
 		"[information] 'One' (w: W)");
-	assert_contains(report, "And 1 more, which the details begin with.");
 	assert_contains(strstr(report, "---- Details"), "[information] 'Four' (w: W)");
 	assert_lacks(report, "Either");
 	assert_lacks(report, "open-sesame");
