@@ -181,8 +181,8 @@ static void print_losses(const struct import *im, FILE *out)
 	const char *title = "Lost:", *kind;
 	json_t *names;
 
-	print_paragraph(out, &title, "The history of results and alerts%s.",
-		has_channels ? ""
+	print_paragraph(out, &title, "The history%s.",
+		has_channels ? " of results and alerts"
 		: import_has_all(im) && !im->options.all
 			? ", and the notifications and status pages, which --all imports"
 			: ", and who is notified: see 'quorate channel add' and 'quorate route add'");
