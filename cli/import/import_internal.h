@@ -151,8 +151,8 @@ void import_print_names(const json_t *names, FILE *out, int names_max);
 /* ---- summary.c: the first screen of the report */
 /* Counts the object NAME as not imported. KIND is a noun with a regular plural: "trigger". */
 void import_lose(struct import *im, const char *kind, const char *name);
-/* Adds a sentence about a lost rule that has notified somebody. The first screen has the first ones,
- * so the most important comes first. Takes ownership of SENTENCE. */
+/* Adds a sentence about a lost rule that has notified somebody. The first screen has the first
+ * ones, so the most important comes first. Takes ownership of SENTENCE. */
 void import_lose_page(struct import *im, char *sentence);
 /* "a, b and 7 more" for the items of a list, or the keys of an object. The caller frees it. */
 char *import_brief_list(json_t *names);

@@ -29,7 +29,8 @@ char *import_shell_word(const char *text)
 		else
 			*to++ = *text;
 	*to = '\'';
-	/* Quotes do not protect a line break in a comment, or a control character that is pasted. */
+	/* Quotes do not protect a line break in a comment, or a control character that is
+	 * pasted. */
 	return utf8_replace_controls(out, ' ');
 }
 

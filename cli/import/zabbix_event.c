@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The problem that a trigger of Zabbix would raise, and whether it meets a condition of an action.
- * This reads the responses of the API, because conditions name objects by their ids. A fact that the
- * responses lack makes a condition uncertain, and never false.
+ * This reads the responses of the API, because conditions name objects by their ids. A fact that
+ * the responses lack makes a condition uncertain, and never false.
  */
 #include "cli/import/zabbix_internal.h"
 

@@ -140,8 +140,8 @@ struct zabbix_decision {
 	json_t *outage_triggers; /* owned: those that now make the monitor down */
 	json_t *converted;       /* owned: these, and those that have become thresholds */
 };
-/* Makes expectations from the triggers in SCOPE, which is that of CHECKS, the items that the current
- * monitor stands for. */
+/* Makes expectations from the triggers in SCOPE, which is that of CHECKS, the items that the
+ * current monitor stands for. */
 struct zabbix_decision zabbix_triggers(
 	struct import *im, const struct zabbix_scope *scope, const json_t *checks);
 
@@ -201,8 +201,8 @@ json_t *zabbix_event_index(const json_t *responses);
 enum zabbix_truth zabbix_event_meets(
 	const json_t *index, const json_t *trigger, const json_t *condition);
 bool zabbix_is_tag_condition(const json_t *condition);
-/* Adds the member "notifies" to each trigger in RESPONSES. Returns whether an enabled action reaches
- * somebody. */
+/* Adds the member "notifies" to each trigger in RESPONSES. Returns whether an enabled action
+ * reaches somebody. */
 bool zabbix_judge_triggers(const json_t *responses);
 /* Whether Zabbix notifies anybody when the translated TRIGGER fires. */
 enum zabbix_truth zabbix_notifies(const struct zabbix *z, const json_t *trigger);
@@ -242,8 +242,8 @@ void zabbix_resolve_timeouts(const json_t *responses);
  * RESPONSES in the form of an export, a new reference. A host has the checks of each template in
  * "inherited", with its own changes, and those from discovery in "discovered". Further members:
  * "derived" (all hosts, with their dependent and calculated items), "macros", "maintenances", the
- * number "metrics", and "host_triggers": all enabled ones, each with its "host" and an item's "key".
- * "unread" has the error for each part that the API has refused.
+ * number "metrics", and "host_triggers": all enabled ones, each with its "host" and an item's
+ * "key". "unread" has the error for each part that the API has refused.
  */
 json_t *zabbix_translate(const json_t *responses);
 
