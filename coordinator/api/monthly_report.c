@@ -17,6 +17,7 @@
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "quorate/minmax.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -152,28 +153,28 @@ static bool is_earlier(const json_t *a, const json_t *b)
 	return strcmp(member_text(a, "from"), member_text(b, "from")) < 0;
 }
 
-static bool is_down(const struct span *span)
+/* SPAN has the N parts of one outage. */
+static void add_outage(struct monthly_report *m, const json_t *item, const struct span *span, size_t n)
 {
-	return span->state == LEDGER_DOWN || span->state == LEDGER_DOWN_UNSEEN;
-}
+	int64_t from_s = max_i64(span[0].from_s, m->from_s), to_s = min_i64(span[n - 1].to_s, m->to_s);
+	int64_t down_s = ledger_down_s(span, n, from_s, to_s), excluded_s = 0;
+	const char *alert_case = NULL;
 
-static void add_outage(struct monthly_report *m, const json_t *item, const struct span *outage)
-{
-	int64_t from_s = outage->from_s > m->from_s ? outage->from_s : m->from_s,
-		to_s = outage->to_s < m->to_s ? outage->to_s : m->to_s;
-
-	if (from_s >= to_s)
+	if (down_s == 0)
 		return;
-	int64_t excluded_s = excluded_seconds(m->exclusions, from_s, to_s);
-
+	for (const struct span *part = span; part < span + n; part++) {
+		excluded_s += excluded_seconds(
+			m->exclusions, max_i64(part->from_s, from_s), min_i64(part->to_s, to_s));
+		if (!alert_case && part->alert_case[0])
+			alert_case = part->alert_case;
+	}
 	m->outage_count++;
-	m->excluded_outage_count += excluded_s == to_s - from_s;
+	m->excluded_outage_count += excluded_s == down_s;
 	json_t *out = json_pack("{s:O, s:O, s:O, s:O, s:o, s:I, s:b, s:s?}", "monitor_id",
 		json_object_get(item, "monitor_id"), "organization",
 		json_object_get(item, "organization"), "name", json_object_get(item, "name"),
 		"time_zone", json_object_get(item, "time_zone"), "from", json_time(from_s * 1000),
-		"seconds", (json_int_t)(to_s - from_s), "ongoing", to_s == m->period.now_s, "case",
-		outage->alert_case[0] ? outage->alert_case : NULL);
+		"seconds", (json_int_t)down_s, "ongoing", to_s == m->period.now_s, "case", alert_case);
 	if (excluded_s > 0)
 		json_object_set_new(out, "excluded",
 			json_pack("{s:I, s:o}", "seconds", (json_int_t)excluded_s, "reasons",
@@ -181,20 +182,14 @@ static void add_outage(struct monthly_report *m, const json_t *item, const struc
 	json_decref(rank(m->outages, out, is_longer));
 }
 
-/* An outage that was not observed for a while has several spans in a row. */
 static void add_outages(struct monthly_report *m, const json_t *item)
 {
 	const struct span *span = m->reading.span;
 
-	for (size_t i = 0; i < m->reading.n; i++) {
-		struct span outage = span[i];
-
-		if (!is_down(&outage))
-			continue;
-		while (i + 1 < m->reading.n && is_down(&span[i + 1]) &&
-			span[i + 1].from_s == outage.to_s)
-			outage.to_s = span[++i].to_s;
-		add_outage(m, item, &outage);
+	for (size_t first = 0, end = 1; first < m->reading.n; first = end++) {
+		while (end < m->reading.n && ledger_is_same_outage(&span[end - 1], &span[end]))
+			end++;
+		add_outage(m, item, span + first, end - first);
 	}
 }
 
@@ -224,7 +219,7 @@ static bool is_excluded_day(const struct monthly_report *m, struct window day)
 		int64_t from_s = span->from_s > begin_s ? span->from_s : begin_s,
 			to_s = span->to_s < end_s ? span->to_s : end_s;
 
-		if (!is_down(span) || from_s >= to_s)
+		if (!ledger_is_down(span) || from_s >= to_s)
 			continue;
 		if (excluded_seconds(m->exclusions, from_s, to_s) < to_s - from_s)
 			return false;

@@ -9,6 +9,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
+#include "quorate/minmax.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -24,6 +25,7 @@ struct search {
 	int64_t from_s, to_s, limit;
 	bool japanese;
 	struct span outage; /* whose reason is being read */
+	int64_t down_s;     /* of that outage */
 	json_t *items;
 };
 
@@ -36,35 +38,31 @@ static void search_free(void *arg)
 	free(s);
 }
 
-static bool is_down(const struct span *span)
-{
-	return span->state == LEDGER_DOWN || span->state == LEDGER_DOWN_UNSEEN;
-}
-
-/* The ledger splits an outage where too few probes saw it. Returns false if no outage is left. */
+/* Returns false if no outage is left. */
 static bool take_newest(struct search *s)
 {
 	struct ledger_reading *g = &s->reading;
+	struct span *o = &s->outage;
 
-	while (g->n > 0 && (!is_down(&g->span[g->n - 1]) || g->span[g->n - 1].from_s >= s->to_s))
+	while (g->n > 0 &&
+		(!ledger_is_down(&g->span[g->n - 1]) || g->span[g->n - 1].from_s >= s->to_s))
 		g->n--;
 	if (g->n == 0)
 		return false;
-	s->outage = g->span[--g->n];
-	for (; g->n > 0; g->n--) {
+	size_t end = g->n--;
+
+	*o = g->span[g->n];
+	for (; g->n > 0 && ledger_is_same_outage(&g->span[g->n - 1], &g->span[g->n]); g->n--) {
 		const struct span *earlier = &g->span[g->n - 1];
-		if (!is_down(earlier) || earlier->to_s != s->outage.from_s)
-			break;
-		s->outage.from_s = earlier->from_s;
+
+		o->from_s = earlier->from_s;
 		if (earlier->alert_case[0])
-			memcpy(s->outage.alert_case, earlier->alert_case,
-				sizeof(earlier->alert_case));
+			memcpy(o->alert_case, earlier->alert_case, sizeof(o->alert_case));
 	}
-	if (s->outage.from_s < s->from_s)
-		s->outage.from_s = s->from_s;
-	if (s->outage.to_s > s->to_s)
-		s->outage.to_s = s->to_s;
-	return s->outage.from_s < s->outage.to_s;
+	o->from_s = max_i64(o->from_s, s->from_s);
+	o->to_s = min_i64(o->to_s, s->to_s);
+	s->down_s = ledger_down_s(&g->span[g->n], end - g->n, o->from_s, o->to_s);
+	return s->down_s > 0;
 }
 
 static void next_outage(void *arg);
@@ -77,7 +75,7 @@ static void add_outage(struct search *s, const char *reason)
 	json_array_append_new(s->items,
 		json_pack("{s:o, s:o, s:I, s:s?, s:s?}", "from", json_time(o->from_s * 1000), "to",
 			o->to_s == s->reading.now_s ? json_null() : json_time(o->to_s * 1000),
-			"seconds", (json_int_t)(o->to_s - o->from_s), "reason", reason, "case",
+			"seconds", (json_int_t)s->down_s, "reason", reason, "case",
 			o->alert_case[0] ? o->alert_case : NULL));
 	api_still_working(s->r);
 	next_outage(s);

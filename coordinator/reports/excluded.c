@@ -16,14 +16,6 @@ bool excluded_is_internal(const struct excluded_period *e, const char *organizat
 	       !object_is_visible(&exclusion_type, e, organization);
 }
 
-static bool covers_downtime(const struct span *span, const struct ledger_reading *ledger)
-{
-	struct availability a = {0};
-
-	availability_add(&a, ledger->span, ledger->n, span->from_s, span->to_s);
-	return a.seconds[LEDGER_DOWN] + a.seconds[LEDGER_DOWN_UNSEEN] > 0;
-}
-
 void excluded_note(json_t *by_monitor, struct registry *r, const struct ledger_reading *ledger,
 	const struct tenure_walk *w, const struct sealed_month *seal, const char *scope)
 {
@@ -32,7 +24,7 @@ void excluded_note(json_t *by_monitor, struct registry *r, const struct ledger_r
 
 	OBJECTS_FOREACH_OF (
 		r, &exclusion_type, w->as.organization, const struct excluded_period, e) {
-		if (!ledger_excluded_span(e, w, seal, &span) || !covers_downtime(&span, ledger))
+		if (!ledger_excluded_span(e, w, seal, &span) || ledger_down_s(ledger->span, ledger->n, span.from_s, span.to_s) == 0)
 			continue;
 		json_t *list = member_or_add(by_monitor, id_format(&w->id, id), json_array);
 		size_t at = json_array_size(list);

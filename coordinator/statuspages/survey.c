@@ -82,7 +82,7 @@ void survey_leave(struct shown *page)
 static void keep_component(struct survey *g, size_t i)
 {
 	struct past_component *c = &g->past->component[i];
-	const struct intervals *down = &g->times[i].down;
+	const struct intervals *all = &g->times[i].outages;
 
 	times_join(&g->times[i]);
 	for (size_t day = 0; day < STATUS_DAYS; day++) {
@@ -90,9 +90,9 @@ static void keep_component(struct survey *g, size_t i)
 			day + 1 < STATUS_DAYS ? g->past->day_wall_ms[day + 1] / 1000 : g->now_s;
 		c->day[day] = times_day(&g->times[i], g->past->day_wall_ms[day] / 1000, end_s);
 	}
-	c->n_outages = down->n < OUTAGES_SHOWN ? down->n : OUTAGES_SHOWN;
+	c->n_outages = all->n < OUTAGES_SHOWN ? all->n : OUTAGES_SHOWN;
 	if (c->n_outages > 0)
-		memcpy(c->outage, down->item + down->n - c->n_outages,
+		memcpy(c->outage, all->item + all->n - c->n_outages,
 			c->n_outages * sizeof(*c->outage));
 }
 

@@ -34,12 +34,18 @@ static bool is_recovery(const struct span *outage, const struct span *next)
 
 void times_add(struct times *t, const struct span *span, size_t n, int64_t from_s)
 {
-	for (; n > 0; span++, n--) {
+	for (const struct span *earlier = NULL; n > 0; span++, n--) {
 		int64_t begin_s = span->from_s > from_s ? span->from_s : from_s;
 		if (begin_s >= span->to_s)
 			continue;
-		if (span->state == LEDGER_DOWN || span->state == LEDGER_DOWN_UNSEEN)
-			add(&t->down, begin_s, span->to_s, n > 1 && is_recovery(span, span + 1));
+		if (ledger_is_down(span)) {
+			bool continues = earlier && ledger_is_same_outage(earlier, span);
+
+			add(&t->down, begin_s, span->to_s, false);
+			add(&t->outages, continues ? earlier->to_s : begin_s, span->to_s,
+				n > 1 && is_recovery(span, span + 1));
+		}
+		earlier = span;
 		if (span->state == LEDGER_MAINTENANCE)
 			add(&t->maintenance, begin_s, span->to_s, false);
 		if (span->state >= LEDGER_UP && span->state != LEDGER_UNDETERMINED &&
@@ -77,6 +83,7 @@ static void join(struct intervals *all)
 void times_join(struct times *t)
 {
 	join(&t->down);
+	join(&t->outages);
 	join(&t->known);
 	join(&t->maintenance);
 }
@@ -84,6 +91,7 @@ void times_join(struct times *t)
 void times_clear(struct times *t)
 {
 	intervals_clear(&t->down);
+	intervals_clear(&t->outages);
 	intervals_clear(&t->known);
 	intervals_clear(&t->maintenance);
 }

@@ -25,6 +25,7 @@ struct intervals {
 /* What was found of a component. Zeroed at first. */
 struct times {
 	struct intervals down, known, maintenance; /* known: observed, or in maintenance */
+	struct intervals outages; /* as down, but with the gaps within each outage */
 };
 /* Adds what the N resolved spans of one monitor say about the time from FROM_S on. */
 void times_add(struct times *t, const struct span *span, size_t n, int64_t from_s);

@@ -53,6 +53,26 @@ static void later_spans_cover_earlier_ones(void **state)
 	}
 }
 
+static void a_gap_ends_an_outage_only_if_it_is_long_and_the_alert_is_another(void **state UNUSED)
+{
+	static const struct {
+		struct span earlier, later;
+		bool is_same;
+	} cases[] = {
+		{{0, 10, DOWN, "A"}, {10, 20, LEDGER_DOWN_UNSEEN, "A"}, true},
+		{{0, 10, DOWN, "A"}, {90000, 90010, DOWN, "A"}, true},
+		{{0, 10, DOWN, ""}, {910, 920, DOWN, "A"}, true},
+		{{0, 10, DOWN, ""}, {911, 920, DOWN, ""}, false},
+		{{0, 10, DOWN, "A"}, {911, 920, DOWN, "B"}, false},
+		{{0, 10, DOWN, "A"}, {10, 20, UP, ""}, false},
+		{{0, 10, LEDGER_PAUSED, ""}, {10, 20, DOWN, "A"}, false},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		if (ledger_is_same_outage(&cases[i].earlier, &cases[i].later) != cases[i].is_same)
+			fail_msg("case %zu", i);
+}
+
 static void figures_are_rounded_down(void **state)
 {
 	static const struct {
@@ -115,6 +135,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(later_spans_cover_earlier_ones),
+		cmocka_unit_test(a_gap_ends_an_outage_only_if_it_is_long_and_the_alert_is_another),
 		cmocka_unit_test(figures_are_rounded_down),
 		cmocka_unit_test(texts_stay_texts_in_a_spreadsheet),
 	};

@@ -42,6 +42,7 @@ static void days_are_summed_up(void **state UNUSED)
 		{"dddddddddd", "", {0, 0, 0}}, /* slow, but it works */
 		{"uuDDuuuuuu", "", {200, 0, 0}},
 		{"uuDUuuuuuu", "", {200, 0, 0}},           /* nobody has seen the end */
+		{"uuD..Duuuu", "", {200, 0, 200}}, /* a gap within an outage is no downtime */
 		{"uuDDDuuuuu", "uuuDDDuuuu", {400, 0, 0}}, /* together from 200 to 600 */
 		{"uuDDuuuuuu", "uuuuuuDDuu", {400, 0, 0}}, {"..........", "", {0, 0, 1000}},
 		{"", "", {0, 0, 1000}}, {"uuu....uuu", "", {0, 0, 400}},
@@ -90,7 +91,8 @@ static void a_recovery_has_to_be_measured(void **state UNUSED)
 		bool recovered;
 	} cases[] = {{"uDu", "", true}, {"uDd", "", true}, {"uDUu", "", true}, {"uDm", "", true},
 		{"uD", "", false}, {"uDpu", "", false}, {"uD.u", "", false}, {"uD?u", "", false},
-		{"uDu", "uDDp", false}, {"uDp", "uDDu", true}, {"uDu", "uDp", false}};
+		{"uDu", "uDDp", false}, {"uDp", "uDDu", true}, {"uDu", "uDp", false},
+		{"uD.U.Du", "", true}};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct times t = {0};
@@ -99,8 +101,8 @@ static void a_recovery_has_to_be_measured(void **state UNUSED)
 		times_add(&t, span, ledger(cases[i].first, span), 0);
 		times_add(&t, span, ledger(cases[i].second, span), 0);
 		times_join(&t);
-		assert_int_equal(t.down.n, 1);
-		if (t.down.item[0].recovered != cases[i].recovered)
+		assert_int_equal(t.outages.n, 1);
+		if (t.outages.item[0].recovered != cases[i].recovered)
 			fail_msg("%s and %s", cases[i].first, cases[i].second);
 		times_clear(&t);
 	}

@@ -14,7 +14,7 @@ OBJECT(ledger_entry) = {
 OBJECT(outage) = {
 	{"from", "time", NULL},
 	{"to", "time|null", "null: it continues."},
-	{"seconds", "integer", "Until now, if it continues."},
+	{"seconds", "integer", "Its downtime, without the time that was not monitored; until now, if it continues."},
 	{"reason", "text|null", "null: it had no alert, and its results have expired."},
 	{"case", "text|null", "Of its alert."},
 	END};
@@ -124,7 +124,7 @@ OBJECT(excluded_part) = {
 OBJECT(report_outage) = {
 	{"monitor_id", "id", NULL}, {"organization", "text", NULL}, {"name", "text", "Of the monitor."}, {"time_zone", "text", NULL},
 	{"from", "time", "When it began, or the month if that is later."},
-	{"seconds", "integer", "Within the month."},
+	{"seconds", "integer", "Its downtime within the month."},
 	{"ongoing", "boolean", NULL},
 	{"case", "text|null", "Of its alert."},
 	{"cause", "text|null", "The reason of its alert; null: there was none, or it has been deleted."},

@@ -66,6 +66,28 @@ size_t ledger_resolve(const struct span *written, size_t n, struct span *out)
 	return merge_adjacent(out, m);
 }
 
+bool ledger_is_down(const struct span *span)
+{
+	return span->state == LEDGER_DOWN || span->state == LEDGER_DOWN_UNSEEN;
+}
+
+bool ledger_is_same_outage(const struct span *earlier, const struct span *later)
+{
+	bool is_same_alert =
+		earlier->alert_case[0] && strcmp(earlier->alert_case, later->alert_case) == 0;
+
+	return ledger_is_down(earlier) && ledger_is_down(later) &&
+	       (is_same_alert || later->from_s - earlier->to_s <= LEDGER_GAP_MAX_S);
+}
+
+int64_t ledger_down_s(const struct span *span, size_t n, int64_t from_s, int64_t to_s)
+{
+	struct availability a = {0};
+
+	availability_add(&a, span, n, from_s, to_s);
+	return a.seconds[LEDGER_DOWN] + a.seconds[LEDGER_DOWN_UNSEEN];
+}
+
 void availability_add(
 	struct availability *a, const struct span *span, size_t n, int64_t from_s, int64_t to_s)
 {

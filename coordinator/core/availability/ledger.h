@@ -44,6 +44,22 @@ struct span {
  */
 size_t ledger_resolve(const struct span *written, size_t n, struct span *out);
 
+/*
+ * A state continues across a gap in monitoring of up to this length. The value allows for a restart
+ * or reboot, without claiming a long unmonitored time.
+ */
+#define LEDGER_GAP_MAX_S 900
+
+bool ledger_is_down(const struct span *span);
+/*
+ * Whether two consecutive resolved spans are parts of one outage. The ledger splits an outage where
+ * too few probes saw it, and where the coordinator was away. Such a gap ends no outage if it is
+ * short or the alert outlasts it, but it is no downtime either.
+ */
+bool ledger_is_same_outage(const struct span *earlier, const struct span *later);
+/* The downtime between FROM_S and TO_S in N resolved spans. */
+int64_t ledger_down_s(const struct span *span, size_t n, int64_t from_s, int64_t to_s);
+
 /* How long one or several monitors were in each state. Zeroed at first. */
 struct availability {
 	int64_t seconds[LEDGER_STATE_COUNT];

@@ -16,11 +16,6 @@
 #include <utlist.h>
 
 /*
- * A state continues across a gap in monitoring of up to this length. The value allows for a restart
- * or reboot, without claiming a long unmonitored time.
- */
-#define GAP_MAX_S 900
-/*
  * The range of the first query, to keep it cheap. Older spans are read only if the state has not
  * changed within it.
  */
@@ -60,7 +55,7 @@ static void scan_span(struct since_lookup *l, const json_t *row)
 		l->saw_other_state = true;
 		return;
 	}
-	if (from_s - l->to_s > GAP_MAX_S)
+	if (from_s - l->to_s > LEDGER_GAP_MAX_S)
 		l->from_s = from_s;
 	l->to_s = json_is_integer(to) ? json_integer_value(to) : l->filter.to_wall_s;
 }
@@ -84,10 +79,10 @@ static bool finish_lookup(struct verdicts *v, struct since_lookup *l)
 		clock_from_wall_ms(l->recovered_s * 1000) > wd->w->down_since_ms)
 		(void)backdate_change(wd, false, l->recovered_s);
 	if (!wd || wd->state_since_wall_ms != l->changed_wall_ms ||
-		l->filter.to_wall_s - l->to_s > GAP_MAX_S)
+		l->filter.to_wall_s - l->to_s > LEDGER_GAP_MAX_S)
 		return false;
 	if (!l->saw_other_state && l->filter.from_wall_s > 0 &&
-		l->from_s - l->filter.from_wall_s <= GAP_MAX_S) {
+		l->from_s - l->filter.from_wall_s <= LEDGER_GAP_MAX_S) {
 		l->filter.from_wall_s = l->filter.after = l->from_s = l->to_s = 0;
 		return true;
 	}

@@ -19,20 +19,15 @@ const DAYS = 90;
 const FIRST_SHOWN = 5;
 const MOST_SHOWN = 100;
 
-/** @param {Api<'ledger_entry'> | undefined} span */
-const isDown = (span) => span?.state === 'down' || span?.state === 'down_unseen';
-
 const period = () => query({ from: instant(present() - DAYS * DAY_MS) });
 
 /** @param {string} id @param {number} limit */
 async function load(id, limit) {
-  const { items: spans } = await get(`/monitors/${id}/ledger?${period()}`),
-    total = spans.filter((span, i) => isDown(span) && !isDown(spans[i - 1])).length;
-  return {
-    total,
-    outages: total ? (await get(`/monitors/${id}/outages?${period()}&limit=${limit}&lang=${lang.value}`)).items : [],
-    degraded: spans.filter((s) => s.state === 'degraded'),
-  };
+  const [spans, outages] = await Promise.all([
+    get(`/monitors/${id}/ledger?${period()}`),
+    get(`/monitors/${id}/outages?${period()}&limit=${limit}&lang=${lang.value}`),
+  ]);
+  return { outages: outages.items, hasMore: Boolean(outages.next_cursor), degraded: spans.items.filter((s) => s.state === 'degraded') };
 }
 
 /** @param {Monitor} m */
@@ -52,12 +47,11 @@ export function Outages({ m, state, alerts }) {
   const [limit, setLimit] = useState(FIRST_SHOWN),
     { value: past, error } = useAnswer(() => load(m.id, limit), [m.id, limit, state, alerts, lang.value], RENEW_MS),
     value = past?.outages;
-  const hidden = (past?.total ?? 0) - limit;
   return (
     <Panel
       id="past-outages"
       title={t('outages_title', { n: DAYS })}
-      actions={Boolean(past?.total) && <Do text="CSV" act={() => download(m)} />}
+      actions={Boolean(value?.length) && <Do text="CSV" act={() => download(m)} />}
     >
       <Problem error={error} />
       {!value && !error && <Loading rows={1} />}
@@ -83,8 +77,8 @@ export function Outages({ m, state, alerts }) {
           ]}
         />
       )}
-      {hidden > 0 && limit === FIRST_SHOWN && <Button onClick={() => setLimit(MOST_SHOWN)}>{t('outages_earlier')}</Button>}
-      {hidden > 0 && limit === MOST_SHOWN && <p class="quiet">{t('outages_more', { n: hidden })}</p>}
+      {past?.hasMore && limit === FIRST_SHOWN && <Button onClick={() => setLimit(MOST_SHOWN)}>{t('outages_earlier')}</Button>}
+      {past?.hasMore && value?.length === MOST_SHOWN && <p class="quiet">{t('outages_more')}</p>}
     </Panel>
   );
 }
