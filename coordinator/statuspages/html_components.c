@@ -84,15 +84,15 @@ static void put_outages(struct html_writer *p, size_t component, int64_t from_s,
 	const struct past_component *c = &p->v->past->component[component];
 
 	for (size_t i = 0, n = 0; i < c->n_outages && n <= DAY_EVENTS_MAX; i++) {
-		const struct interval *outage = &c->outage[i];
-		if (outage->from_s >= to_s || outage->to_s <= from_s)
+		const struct interval outage = view_outage(p->v, component, i);
+		if (outage.from_s >= to_s || outage.to_s <= from_s)
 			continue;
 		markup_put(p->out, "%s", n == 0 ? " · " : ", ");
 		if (n++ == DAY_EVENTS_MAX)
 			markup_put(p->out, "…");
 		else
-			words_hours(p->out, p->v, outage->from_s > from_s ? outage->from_s : from_s,
-				outage->to_s < to_s ? outage->to_s : to_s);
+			words_hours(p->out, p->v, outage.from_s > from_s ? outage.from_s : from_s,
+				outage.to_s < to_s ? outage.to_s : to_s);
 	}
 }
 

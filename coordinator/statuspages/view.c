@@ -7,6 +7,7 @@
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/minmax.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -60,21 +61,43 @@ static bool is_worse(enum condition a, enum condition b)
 	return a > b;
 }
 
-/* A component without monitors is not watched. */
+/*
+ * When the component I became available, if the last of its monitors changed at CHANGED_WALL_MS. An
+ * outage also ends when its monitor is removed, which only the ledgers show.
+ */
+static int64_t available_since(const struct page_past *past, size_t i, int64_t changed_wall_ms)
+{
+	const struct past_component *c = &past->component[i];
+	int64_t ended_s = c->n_outages > 0 ? c->outage[c->n_outages - 1].to_s : 0;
+
+	return ended_s < past->until_s && ended_s * 1000 > changed_wall_ms ? ended_s * 1000
+									   : changed_wall_ms;
+}
+
+/*
+ * A component without monitors is not watched. A problem begins with the first monitor that has it,
+ * but a recovery is complete only with the last one.
+ */
 static void judge(struct coordinator *c, const struct page_past *past, size_t i, bool blind,
 	struct view_component *out)
 {
 	size_t count[CONDITION_COUNT] = {0}, total = 0;
+	int64_t changed_wall_ms = UNSET;
+	bool has_removed = false; /* since the ledgers were read, at a time that is not known */
 
 	out->condition = WORKS;
 	out->fails_requests = false;
 	out->since_wall_ms = UNSET;
 	for (size_t k = 0; k < past->n_members; k++) {
 		int64_t since_wall_ms = UNSET;
-		if (!(past->member[k].components >> i & 1) ||
-			!registry_monitor(c->registry, &past->member[k].id))
+		if (!(past->member[k].components >> i & 1))
 			continue;
+		if (!registry_monitor(c->registry, &past->member[k].id)) {
+			has_removed = true;
+			continue;
+		}
 		enum condition one = condition_of(c, &past->member[k].id, &since_wall_ms);
+		changed_wall_ms = max_i64(changed_wall_ms, since_wall_ms);
 		if (blind && one <= SLOW)
 			one = UNKNOWN;
 		out->fails_requests |=
@@ -94,6 +117,8 @@ static void judge(struct coordinator *c, const struct page_past *past, size_t i,
 	}
 	if (total == 0)
 		out->condition = NOT_WATCHED;
+	if (out->condition <= SLOW)
+		out->since_wall_ms = has_removed ? UNSET : available_since(past, i, changed_wall_ms);
 	if (out->condition != NOT_WATCHED) /* a paused monitor is no part that works */
 		total -= count[NOT_WATCHED];
 	out->partly = count[out->condition] < total;
@@ -172,6 +197,19 @@ bool view_has_reported(const struct view *v, const char *group)
 	return false;
 }
 
+struct interval view_outage(const struct view *v, size_t component, size_t k)
+{
+	const struct view_component *c = &v->component[component];
+	struct interval outage = v->past->component[component].outage[k];
+
+	if (outage.recovered || outage.to_s < v->past->until_s || c->condition > SLOW)
+		return outage;
+	outage.recovered = true;
+	if (c->since_wall_ms / 1000 > outage.from_s)
+		outage.to_s = c->since_wall_ms / 1000;
+	return outage;
+}
+
 /* The ledgers were read up to a minute ago. What is wrong since then belongs to today, too. */
 static void bring_up_to_date(const struct view *v, size_t i, struct view_component *c)
 {
@@ -179,8 +217,13 @@ static void bring_up_to_date(const struct view *v, size_t i, struct view_compone
 		since_s = c->since_wall_ms == UNSET ? now_s : c->since_wall_ms / 1000;
 	/* Earlier parts of the outage may have been maintenance, or not watched. */
 	int64_t unread_s = v->past->until_s > day_s ? v->past->until_s : day_s;
+	size_t n_outages = v->past->component[i].n_outages;
 
 	c->today = v->past->component[i].day[STATUS_DAYS - 1];
+	if (n_outages > 0) {
+		int64_t ended_s = view_outage(v, i, n_outages - 1).to_s;
+		c->today.down_s += (int32_t)max_i64(ended_s - unread_s, 0);
+	}
 	if (c->condition == BROKEN)
 		c->today.down_s += (int32_t)(now_s - (since_s > unread_s ? since_s : unread_s)) + 1;
 	if (c->condition == UNKNOWN || c->condition == NOT_WATCHED)

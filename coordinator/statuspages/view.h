@@ -74,6 +74,9 @@ bool view_has_reported(const struct view *v, const char *group);
 /* The time zone of PAGE. */
 const char *view_zone(struct statuspages *s, const struct status_page *page);
 void view_clear(struct view *v);
+/* The outage K of a component's past. One that went on when the ledgers were read has ended if the
+ * component is available by now. */
+struct interval view_outage(const struct view *v, size_t component, size_t k);
 /* The day with the number DAY, as it is known now. */
 struct status_day view_day(const struct view *v, size_t component, size_t day);
 /* The length of that day; of today, until now. */

@@ -467,6 +467,7 @@ static void the_feed_announces_only_a_measured_recovery(void **state UNUSED)
 		{0, false, "n", "Outage: A"},
 		{0, false, "?", "Outage: A"},
 		{0, false, "u", "Resolved: outage affecting A (10 min)"},
+		{0, false, "s", "Resolved: outage affecting A (10 min)"},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
