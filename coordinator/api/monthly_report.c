@@ -154,9 +154,11 @@ static bool is_earlier(const json_t *a, const json_t *b)
 }
 
 /* SPAN has the N parts of one outage. */
-static void add_outage(struct monthly_report *m, const json_t *item, const struct span *span, size_t n)
+static void add_outage(
+	struct monthly_report *m, const json_t *item, const struct span *span, size_t n)
 {
-	int64_t from_s = max_i64(span[0].from_s, m->from_s), to_s = min_i64(span[n - 1].to_s, m->to_s);
+	int64_t from_s = max_i64(span[0].from_s, m->from_s),
+		to_s = min_i64(span[n - 1].to_s, m->to_s);
 	int64_t down_s = ledger_down_s(span, n, from_s, to_s), excluded_s = 0;
 	const char *alert_case = NULL;
 
@@ -174,7 +176,8 @@ static void add_outage(struct monthly_report *m, const json_t *item, const struc
 		json_object_get(item, "monitor_id"), "organization",
 		json_object_get(item, "organization"), "name", json_object_get(item, "name"),
 		"time_zone", json_object_get(item, "time_zone"), "from", json_time(from_s * 1000),
-		"seconds", (json_int_t)down_s, "ongoing", to_s == m->period.now_s, "case", alert_case);
+		"seconds", (json_int_t)down_s, "ongoing", to_s == m->period.now_s, "case",
+		alert_case);
 	if (excluded_s > 0)
 		json_object_set_new(out, "excluded",
 			json_pack("{s:I, s:o}", "seconds", (json_int_t)excluded_s, "reasons",

@@ -24,7 +24,8 @@ void excluded_note(json_t *by_monitor, struct registry *r, const struct ledger_r
 
 	OBJECTS_FOREACH_OF (
 		r, &exclusion_type, w->as.organization, const struct excluded_period, e) {
-		if (!ledger_excluded_span(e, w, seal, &span) || ledger_down_s(ledger->span, ledger->n, span.from_s, span.to_s) == 0)
+		if (!ledger_excluded_span(e, w, seal, &span) ||
+			ledger_down_s(ledger->span, ledger->n, span.from_s, span.to_s) == 0)
 			continue;
 		json_t *list = member_or_add(by_monitor, id_format(&w->id, id), json_array);
 		size_t at = json_array_size(list);

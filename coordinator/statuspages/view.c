@@ -118,7 +118,8 @@ static void judge(struct coordinator *c, const struct page_past *past, size_t i,
 	if (total == 0)
 		out->condition = NOT_WATCHED;
 	if (out->condition <= SLOW)
-		out->since_wall_ms = has_removed ? UNSET : available_since(past, i, changed_wall_ms);
+		out->since_wall_ms =
+			has_removed ? UNSET : available_since(past, i, changed_wall_ms);
 	if (out->condition != NOT_WATCHED) /* a paused monitor is no part that works */
 		total -= count[NOT_WATCHED];
 	out->partly = count[out->condition] < total;

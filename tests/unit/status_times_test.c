@@ -41,7 +41,7 @@ static void days_are_summed_up(void **state UNUSED)
 		{"uuuuuuuuuu", "", {0, 0, 0}},
 		{"dddddddddd", "", {0, 0, 0}}, /* slow, but it works */
 		{"uuDDuuuuuu", "", {200, 0, 0}},
-		{"uuDUuuuuuu", "", {200, 0, 0}},           /* nobody has seen the end */
+		{"uuDUuuuuuu", "", {200, 0, 0}},   /* nobody has seen the end */
 		{"uuD..Duuuu", "", {200, 0, 200}}, /* a gap within an outage is no downtime */
 		{"uuDDDuuuuu", "uuuDDDuuuu", {400, 0, 0}}, /* together from 200 to 600 */
 		{"uuDDuuuuuu", "uuuuuuDDuu", {400, 0, 0}}, {"..........", "", {0, 0, 1000}},
