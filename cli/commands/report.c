@@ -101,13 +101,25 @@ static void add_row(struct table *t, const json_t *item)
 		add_time(t, item, shown[i]);
 }
 
+static bool has_sums(const json_t *items)
+{
+	for (size_t i = 0; i < json_array_size(items); i++)
+		if (value_int(json_array_get(items, i), "monitors", 0) > 1)
+			return true;
+	return false;
+}
+
 static void print_table(struct cli *cli, const json_t *list)
 {
-	static const char *const headers[] = {"NAME", "ORG", ">AVAILABLE", ">OBSERVED", ">DOWN",
-		">UNDETERMINED", ">MAINTENANCE", ">PAUSED", ">NOT MONITORED", ">EXCLUDED",
-		">DEGRADED", NULL};
+	const json_t *items = value_at(list, "items");
+	const char *const headers[] = {"NAME", "ORG", ">AVAILABLE", ">OBSERVED",
+		has_sums(items) ? ">DOWN (SUM)" : ">DOWN", ">UNDETERMINED", ">MAINTENANCE",
+		">PAUSED", ">NOT MONITORED", ">EXCLUDED", ">DEGRADED", NULL};
 
-	cli_print_table(cli, headers, value_at(list, "items"), add_row);
+	cli_print_table(cli, headers, items, add_row);
+	if (has_sums(items))
+		fputs("\nAll times are summed over the monitors of a row, so simultaneous outages add up.\n",
+			cli->out);
 	seal_print_corrections(cli, list);
 }
 
