@@ -26,6 +26,10 @@ if grep -rnE '([{<(]|[:,>|] )any([]>}),[]| \|)|@[a-z]+ \{[*?]\}|@ts-(ignore|noch
     echo "The type any turns the type checker off. Use a type of the API, such as Api<'monitor'>, or unknown." >&2
     exit 1
 fi
+if grep -rnE '<form( |>|$)|<button type="submit"' --include='*.jsx' src | grep -v '^src/ui/form.jsx'; then
+    echo "Only <Form> or <PlainForm>, with <Button type=\"submit\">, keeps a double click from sending twice." >&2
+    exit 1
+fi
 node catalogues.mjs src
 node texts.mjs src
 node rules.mjs src

@@ -39,7 +39,7 @@ function statusWords({ outcome, dirty, busy, words, refusal }) {
 /**
  * BUTTON is the text of the main button, and SUBMIT its action if that is not to save. BACK is the address that Cancel leads to, or a function
  * that closes the editor. TOOLS are further buttons.
- * @param {{ draft: Draft, button?: string, submit?: () => void, disabled?: boolean, back?: string | (() => void), tools?: ComponentChildren,
+ * @param {{ draft: Draft, button?: string, submit?: () => Promise<unknown>, disabled?: boolean, back?: string | (() => void), tools?: ComponentChildren,
  *   children: ComponentChildren }} props
  */
 export function EditorFrame({ draft, button = t('save'), submit = () => draft.save(), disabled, back, tools, children }) {

@@ -98,7 +98,8 @@ function Paste({ schema, begin }) {
   };
   return (
     <>
-      <Form kind="paste panel" refusal={refusal} submit={submit}>
+      {/* This form stores nothing, and a corrected text must not wait for the last response. */}
+      <Form kind="paste panel" refusal={refusal} submit={() => void submit()}>
         <label for="what">{t('new_what')}</label>
         <textarea
           id="what"

@@ -7,6 +7,7 @@ import { milliseconds, responseMs } from '../history.js';
 import { duration, t } from '../i18n.js';
 import { byRegion, sawWords, title } from '../marks.jsx';
 import { Badge } from '../ui/badge.jsx';
+import { PlainForm } from '../ui/form.jsx';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Refused } from '../api.js' */
 /** @import { Trial } from '../types' */
@@ -55,9 +56,9 @@ export function useRefusal() {
 }
 
 /**
- * A form whose mistakes stand at their fields. When something was refused, the focus goes to the first of them.
+ * A form whose mistakes stand at their fields. When SUBMIT rejects, the focus goes to the first of them.
  * The other errors are shown at the top, or by BAR at the end.
- * @param {{ refusal: ReturnType<typeof useRefusal>, submit: () => void, kind?: string, bar?: (rest: string) => ComponentChildren,
+ * @param {{ refusal: ReturnType<typeof useRefusal>, submit: () => Promise<unknown> | undefined, kind?: string, bar?: (rest: string) => ComponentChildren,
  *   children: ComponentChildren }} props
  */
 export function Form({ refusal, submit, kind = 'fields', bar, children }) {
@@ -73,19 +74,18 @@ export function Form({ refusal, submit, kind = 'fields', bar, children }) {
     if (!field && rest) form.current?.querySelector(bar ? '.outcome' : '[role=alert]')?.scrollIntoView({ block: 'nearest' });
   }, [refusal.refused, Boolean(rest)]);
   return (
-    <form
+    <PlainForm
       ref={form}
       class={kind}
-      onSubmit={(event) => {
-        event.preventDefault();
+      submit={() => {
         refusal.fail(null);
-        submit();
+        return submit()?.catch(refusal.fail);
       }}
     >
       {!bar && <Problem error={rest} />}
       {children}
       {bar?.(rest)}
-    </form>
+    </PlainForm>
   );
 }
 

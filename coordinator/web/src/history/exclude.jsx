@@ -18,18 +18,11 @@ import { minute } from './chart.jsx';
 function ExcludeDialog({ m, from, to, onClose, onDone }) {
   const [reason, setReason] = useState(''),
     [isPublic, setPublic] = useState(false),
-    [busy, setBusy] = useState(false),
     refusal = useRefusal();
-  const submit = () => {
-    setBusy(true);
+  const submit = () =>
     send('POST', '/exclusions', { organization: m.organization, monitors: [m.id ?? ''], from, to, reason, status_pages: isPublic }).then(
       onDone,
-      (refused) => {
-        refusal.fail(refused);
-        setBusy(false);
-      },
     );
-  };
   return (
     <Dialog title={t('exclusion_create')} onClose={onClose}>
       <Form refusal={refusal} submit={submit}>
@@ -39,7 +32,7 @@ function ExcludeDialog({ m, from, to, onClose, onDone }) {
         <Field label={t('why')} hint={t('h_exclusion.reason')} required value={reason} write={setReason} error={refusal.say('reason')} />
         <Switch label={t('l_exclusion.status_pages')} checked={isPublic} onChange={setPublic} />
         <DialogActions onCancel={onClose}>
-          <Button primary type="submit" busy={busy}>
+          <Button primary type="submit">
             {t('outage_exclude')}
           </Button>
         </DialogActions>

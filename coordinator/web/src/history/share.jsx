@@ -7,6 +7,7 @@ import { Form, Problem, useRefusal } from '../forms/form.jsx';
 import { milliseconds } from '../history.js';
 import { duration, t } from '../i18n.js';
 import { Do, Table } from '../ui/parts.jsx';
+import { Button } from '../ui/button.jsx';
 import { Field } from '../ui/field.jsx';
 import { Chart, RENEW_MS, minute } from './chart.jsx';
 import { Copy } from '../ui/copy.jsx';
@@ -55,9 +56,8 @@ export function Share({ m, period }) {
     const { region, phase, percentile } = viewOfUrl(),
       view = query({ region, phase, percentile });
     const expires_at = days ? instant(present() + Number(days) * DAY_MS) : undefined;
-    send('POST', '/shared-graphs', { monitor: m.id, title, expires_at, ...period }).then(
-      (made) => show(made.url + (view && `?${view}`)),
-      refusal.fail,
+    return send('POST', '/shared-graphs', { monitor: m.id, title, expires_at, ...period }).then((made) =>
+      show(made.url + (view && `?${view}`)),
     );
   };
   const lives = ['1', '7', '30', '365', ''].map((n) => ({
@@ -70,9 +70,9 @@ export function Share({ m, period }) {
       <Form kind="brief" refusal={refusal} submit={create}>
         <Field label={t('share_title')} required value={title} write={write} error={refusal.say('title')} />
         <Field label={t('share_expires')} options={lives} value={days} write={choose} error={refusal.say('expires_at')} />
-        <button type="submit" class="main">
+        <Button primary type="submit">
           {t('share_create')}
-        </button>
+        </Button>
       </Form>
       {url && (
         <>

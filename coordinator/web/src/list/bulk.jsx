@@ -7,7 +7,9 @@ import { Choice, Control } from '../forms/controls.jsx';
 import { number, t } from '../i18n.js';
 import { FIRST_PERIOD, PeriodFields } from '../monitor/action_dialogs.jsx';
 import { refresh } from '../store.js';
+import { Button } from '../ui/button.jsx';
 import { Field } from '../ui/field.jsx';
+import { PlainForm } from '../ui/form.jsx';
 import { OPERATIONS, runOn } from './operations.js';
 /** @import { MonitorHead as Monitor } from '../types' */
 /** @import { Operation, Progress, Values } from './operations.js' */
@@ -36,18 +38,12 @@ function Labels({ chosen, values, write }) {
   );
 }
 
-/** Every action is confirmed here, with the number of its monitors. @param {{ operation: Operation, chosen: Monitor[], run: (values: Values) => void }} props */
+/** Every action is confirmed here, with the number of its monitors. @param {{ operation: Operation, chosen: Monitor[], run: (values: Values) => Promise<void> }} props */
 function Confirm({ operation: { title, lasts, hint, edits }, chosen, run }) {
   const n = chosen.length;
   const [values, write] = useState(/** @type {Values} */ ({ period: FIRST_PERIOD, interval: '60s', withFiles: false }));
   return (
-    <form
-      class="brief"
-      onSubmit={(event) => {
-        event.preventDefault();
-        run(values);
-      }}
-    >
+    <PlainForm class="brief" submit={() => run(values)}>
       {hint && <p class="l-hint">{t(hint)}</p>}
       {lasts && <PeriodFields value={values.period} write={(period) => write({ ...values, period })} openEnded={title === 'pause'} />}
       {title === 'bulk_label' && <Labels {...{ chosen, values, write }} />}
@@ -73,10 +69,10 @@ function Confirm({ operation: { title, lasts, hint, edits }, chosen, run }) {
           {t('bulk_with_files')}
         </label>
       )}
-      <button type="submit" class="main" disabled={title === 'bulk_label' && !values.labels && !values.unlabel}>
+      <Button primary type="submit" disabled={title === 'bulk_label' && !values.labels && !values.unlabel}>
         {t(title === 'remove' ? 'bulk_remove' : 'bulk_apply', { n, count: number(n) })}
-      </button>
-    </form>
+      </Button>
+    </PlainForm>
   );
 }
 

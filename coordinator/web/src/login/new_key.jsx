@@ -3,6 +3,7 @@ import { t } from '../i18n.js';
 import { Button } from '../ui/button.jsx';
 import { Copy } from '../ui/copy.jsx';
 import { Field } from '../ui/field.jsx';
+import { PlainForm } from '../ui/form.jsx';
 
 /**
  * The key that an invitation has created. Password managers offer to save a form with a user name and a password when it is submitted.
@@ -10,13 +11,7 @@ import { Field } from '../ui/field.jsx';
  * @param {{ name: string, secret: string, done: () => void }} props
  */
 export const NewKey = ({ name, secret, done }) => (
-  <form
-    method="post"
-    onSubmit={(event) => {
-      event.preventDefault();
-      done();
-    }}
-  >
+  <PlainForm method="post" submit={() => void done()}>
     <p role="status" class="field">
       {t('invitation_key')}
     </p>
@@ -32,5 +27,5 @@ export const NewKey = ({ name, secret, done }) => (
     <Button primary type="submit">
       {t('invitation_continue')}
     </Button>
-  </form>
+  </PlainForm>
 );

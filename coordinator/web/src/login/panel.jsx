@@ -7,6 +7,7 @@ import { place } from '../place.js';
 import { SignOn } from '../signon/button.jsx';
 import { ready } from '../store.js';
 import { Button } from '../ui/button.jsx';
+import { PlainForm } from '../ui/form.jsx';
 import { Invitation } from './invitation.jsx';
 import { invitation, rememberWanted, takeWanted } from './links.js';
 import { Stay } from './stay.jsx';
@@ -19,12 +20,11 @@ function KeyForm({ problem }) {
     rememberWanted(stay);
     return () => void takeWanted();
   }, [stay, place.value]);
-  /** @param {SubmitEvent} event */
-  const enter = (event) => {
-    event.preventDefault();
-    const key = new FormData(/** @type {HTMLFormElement} */ (event.currentTarget)).get('key');
+  /** @param {HTMLFormElement} form */
+  const enter = (form) => {
+    const key = new FormData(form).get('key');
     setError('');
-    logIn({ key: String(key).trim(), stay }).catch((x) => {
+    return logIn({ key: String(key).trim(), stay }).catch((x) => {
       setError(x.message);
       document.getElementById('key')?.focus();
     });
@@ -34,7 +34,7 @@ function KeyForm({ problem }) {
       <h1>{t('log_in')}</h1>
       {ready.value && <p class="lead">{t('log_in_ended')}</p>}
       <SignOn />
-      <form onSubmit={enter}>
+      <PlainForm submit={enter}>
         <p class="field">
           <label for="key">{t('key')}</label>
           <input
@@ -55,7 +55,7 @@ function KeyForm({ problem }) {
         <Button primary type="submit">
           {t('log_in')}
         </Button>
-      </form>
+      </PlainForm>
       <p class="quiet">{t('log_in_without_key')}</p>
       <p class="quiet">
         {t('log_in_hint')} <code>sudo quorate dashboard</code>

@@ -45,22 +45,14 @@ export function PeriodFields({ value, write, openEnded, say }) {
 /** @param {{ title: string, about: string, openEnded?: boolean, submit: (period: Period) => Promise<unknown>, onClose: () => void }} props */
 export function PeriodDialog({ title, about, openEnded, submit, onClose }) {
   const [period, setPeriod] = useState(FIRST_PERIOD),
-    [busy, setBusy] = useState(false),
     refusal = useRefusal();
-  const start = () => {
-    setBusy(true);
-    submit(period).then(onClose, (refused) => {
-      refusal.fail(refused);
-      setBusy(false);
-    });
-  };
   return (
     <Dialog title={title} onClose={onClose}>
-      <Form refusal={refusal} submit={start}>
+      <Form refusal={refusal} submit={() => submit(period).then(onClose)}>
         <p class="dialog-about">{about}</p>
         <PeriodFields value={period} write={setPeriod} openEnded={openEnded} say={refusal.say} />
         <DialogActions onCancel={onClose}>
-          <Button primary type="submit" busy={busy}>
+          <Button primary type="submit">
             {title}
           </Button>
         </DialogActions>

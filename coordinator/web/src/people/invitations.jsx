@@ -87,7 +87,7 @@ export function InviteDialog({ first, close }) {
     refusal = useRefusal();
   return (
     <Dialog title={first.wall ? t('invite_wall') : t('invite_named', { name: first.name })} onClose={close}>
-      <Form refusal={refusal} submit={() => invite(value).then(close, refusal.fail)}>
+      <Form refusal={refusal} submit={() => invite(value).then(close)}>
         {first.wall && (
           <Field
             label={t('f_name')}

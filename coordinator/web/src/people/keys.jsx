@@ -46,7 +46,7 @@ function NewKey({ close }) {
           </DialogActions>
         </>
       ) : (
-        <Form refusal={refusal} submit={() => send('POST', '/keys', key).then((made) => setSecret(made.secret ?? ''), refusal.fail)}>
+        <Form refusal={refusal} submit={() => send('POST', '/keys', key).then((made) => setSecret(made.secret ?? ''))}>
           <Field label={t('f_name')} required {...field('name')} />
           <Field label={t('role')} hint={t('invite_roles')} options={roleOptions()} {...field('role')} />
           {severalOrganizations.value && (

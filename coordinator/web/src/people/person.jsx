@@ -5,6 +5,7 @@ import { get, send } from '../api.js';
 import { Form, useRefusal } from '../forms/form.jsx';
 import { t } from '../i18n.js';
 import { Do } from '../ui/parts.jsx';
+import { Button } from '../ui/button.jsx';
 import { Field } from '../ui/field.jsx';
 import { Panel } from '../ui/panel.jsx';
 /** @import { Person } from './types' */
@@ -24,7 +25,7 @@ export function PersonalData() {
     <Panel id="person" title={t('person_data')}>
       <Form refusal={refusal} submit={() => find(name)}>
         <Field label={t('person_name')} hint={t('person_hint')} required value={name} write={write} />
-        <button type="submit">{t('person_show')}</button>
+        <Button type="submit">{t('person_show')}</Button>
       </Form>
       {person && (
         <div key={person.name}>

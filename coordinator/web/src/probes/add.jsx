@@ -76,7 +76,7 @@ export function AddProbe() {
       {added.map((probe) => (
         <Joining key={probe.name} probe={probe} />
       ))}
-      <Form refusal={refusal} submit={() => create().catch(refusal.fail)}>
+      <Form refusal={refusal} submit={create}>
         <Field
           label={t('region')}
           hint={region === typedRegion || !names.name ? t('probe_region_hint') : t('name_identifier', { name: region })}

@@ -5,18 +5,17 @@ import { useState } from 'preact/hooks';
 import { t } from '../i18n.js';
 import { go } from '../place.js';
 import { Button } from '../ui/button.jsx';
+import { PlainForm } from '../ui/form.jsx';
 import { firstTarget } from './first_target.js';
 
 export function FirstMonitor() {
   const [text, setText] = useState('');
-  /** @param {Event} event */
-  const submit = (event) => {
-    event.preventDefault();
+  const submit = async () => {
     firstTarget.text = text;
     go('/new');
   };
   return (
-    <form class="paste panel" onSubmit={submit}>
+    <PlainForm class="paste panel" submit={submit}>
       <label for="first-target">{t('first_target')}</label>
       <input
         id="first-target"
@@ -33,6 +32,6 @@ export function FirstMonitor() {
       <small>
         <a href="/new">{t('first_rows')}</a> {t('first_import')} <code>quorate import --help</code>
       </small>
-    </form>
+    </PlainForm>
   );
 }

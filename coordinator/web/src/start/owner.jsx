@@ -37,7 +37,6 @@ function Owner({ receivers, reload }) {
   const [name, setName] = useState(''),
     [email, setEmail] = useState(''),
     [stay, setStay] = useState(true),
-    [busy, setBusy] = useState(false),
     [key, setKey] = useState(''),
     refusal = useRefusal(),
     senders = useMissingSenders({ receivers, reload }, ['email']);
@@ -47,13 +46,6 @@ function Owner({ receivers, reload }) {
     const { secret = '' } = await send('POST', '/invitation/accept', { secret: url.split('#invitation=')[1], stay });
     setKey(secret);
   };
-  const submit = () => {
-    if (busy) return;
-    setBusy(true);
-    create()
-      .catch(refusal.fail)
-      .finally(() => setBusy(false));
-  };
   // The cookie belongs to the new key by then, so the page is loaded again.
   const close = () => (key ? location.replace('/') : go('/', true));
   return (
@@ -62,7 +54,7 @@ function Owner({ receivers, reload }) {
         {key ? (
           <NewKey name={name} secret={key} done={close} />
         ) : (
-          <Form {...{ refusal, submit }}>
+          <Form refusal={refusal} submit={create}>
             <Field label={t('owner_name')} required value={name} write={setName} error={refusal.say('name')} />
             {canSend(receivers, 'email') ? (
               <Field
@@ -79,7 +71,7 @@ function Owner({ receivers, reload }) {
             )}
             <Stay stay={stay} write={setStay} />
             <DialogActions onCancel={close}>
-              <Button primary type="submit" busy={busy}>
+              <Button primary type="submit">
                 {t('owner_create')}
               </Button>
             </DialogActions>

@@ -32,7 +32,7 @@ function ZoneDialog({ organization, changed }) {
   const close = () => go(where({ zone: '' }), true);
   return (
     <Dialog title={t('step_zone')} onClose={close}>
-      <Form refusal={refusal} submit={() => store(organization, zone).then(changed).then(close, refusal.fail)}>
+      <Form refusal={refusal} submit={() => store(organization, zone).then(changed).then(close)}>
         <Control
           required
           label={t('zone_label')}

@@ -15,7 +15,6 @@ import { Field } from '../ui/field.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { toast } from '../ui/messages.js';
 import { IncidentFields } from './incidents/fields.jsx';
-/** @import { Refused } from '../api.js' */
 /** @import { Api } from '../types' */
 /** @import { Stage } from './incidents/fields.jsx' */
 
@@ -95,7 +94,6 @@ function PageEntry({ entry, write, alone, above, errorAt }) {
  * @param {{ proposals: Proposal[], separate: boolean, onClose: () => void }} props */
 function Publish({ proposals, separate, onClose }) {
   const [entries, setEntries] = useState(() => proposals.map(entryOf)),
-    [busy, setBusy] = useState(false),
     [current, setCurrent] = useState(''),
     refusal = useRefusal();
   /** @param {Entry} entry */
@@ -104,8 +102,6 @@ function Publish({ proposals, separate, onClose }) {
 
   /** A page that has its incident is marked, so that a second attempt after a refusal does not publish there again. */
   async function publish() {
-    if (busy) return;
-    setBusy(true);
     try {
       for (const entry of due) {
         const { page, open } = entry.proposal;
@@ -115,10 +111,7 @@ function Publish({ proposals, separate, onClose }) {
       }
       toast(t('incident_published_on', { name: due.map((x) => x.proposal.page_title).join(t('draft_separator')) }));
       onClose();
-    } catch (error) {
-      refusal.fail(/** @type {Refused} */ (error));
     } finally {
-      setBusy(false);
       refresh();
     }
   }
@@ -135,7 +128,7 @@ function Publish({ proposals, separate, onClose }) {
         />
       ))}
       <DialogActions onCancel={onClose}>
-        <Button primary type="submit" busy={busy} disabled={due.length === 0}>
+        <Button primary type="submit" disabled={due.length === 0}>
           {t('incident_publish')}
         </Button>
       </DialogActions>

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 // A button, or with HREF a link that looks like one. Put several into <div class="cluster">. A page has one primary button.
-//   <Button primary icon={Plus} href="/new">Add</Button>    <Button type="submit" primary busy={saving}>Save</Button>
+//   <Button primary icon={Plus} href="/new">Add</Button>    <Button type="submit" primary>Save</Button>
 //   <Button ghost icon={X} label="Close" onClick={close} />    Without children, LABEL names the button.
-// If ONCLICK returns a promise, the button is busy until it settles, and a rejection is shown as a toast.
+// If ONCLICK returns a promise, the button is busy until it settles, and a rejection is shown as a toast. A submit button is busy while its form sends.
 import { LoaderCircle } from 'lucide';
-import { useState } from 'preact/hooks';
+import { useContext, useState } from 'preact/hooks';
+import { IsSending } from './form.jsx';
 import { Icon } from './icon.jsx';
 import { showError } from './messages.js';
 
@@ -38,11 +39,12 @@ import { showError } from './messages.js';
 /** @param {ButtonProps} props */
 export function Button({ primary, danger, ghost, compact, icon, label, busy, href, type = 'button', onClick, children, ...rest }) {
   const [pending, setPending] = useState(false);
-  const isBusy = busy || pending;
+  const isBusy = (useContext(IsSending) && type === 'submit') || busy || pending;
   const classes = [primary && 'main', danger && 'danger', ghost && 'ghost', compact && 'compact', !children && 'icon-only', rest.class];
   /** A busy button is not disabled, because it would lose the focus. @param {MouseEvent} event */
   const click = (event) => {
-    if (isBusy) return event.preventDefault();
+    // After a fast response, the second half of a double click would send again, or press the main button that has appeared in this place.
+    if (isBusy || (event.detail > 1 && (primary || type === 'submit'))) return event.preventDefault();
     const result = onClick?.(event);
     if (!(result instanceof Promise)) return;
     setPending(true);

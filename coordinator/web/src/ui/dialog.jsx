@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // A modal dialog, which is open while it is rendered. Its first control gets the focus, and afterwards the focus returns to where it was.
 //   {open && <Dialog title={t('pause')} onClose={close}>
-//     <form onSubmit={…}>… <DialogActions onCancel={close}><Button primary type="submit">…</Button></DialogActions></form>
+//     <Form refusal={refusal} submit={…}>… <DialogActions onCancel={close}><Button primary type="submit">…</Button></DialogActions></Form>
 //   </Dialog>}
 // A click beside it does not close it, because that would lose what was typed. For a plain question, use confirm() of messages.js.
 import { X } from 'lucide';
