@@ -8,8 +8,8 @@
  * with the id of its position, so that a reader can resume before it has had an event.
  *
  * GET /api/v1/stream has the same events, and every BEAT_MS one more, "beat": {"at", "judged_at": when monitors were last judged,
- * "mark": a text that changes with the state of any monitor or probe, or with its failing regions; for customers there is none}. A page in a browser does not
- * see the comments that keep a connection alive. The beat tells it that what it shows is the present.
+ * "mark": a text that changes with the state of any monitor or probe, with its failing regions, or with any setting; for customers there is
+ * none}. A page in a browser does not see the comments that keep a connection alive. The beat tells it that what it shows is the present.
  *
  * A replay waits for its reader (a timer looks at the backlog); a live event does not: who cannot
  * follow is cut off and comes back with Last-Event-ID.
@@ -137,12 +137,12 @@ static uint64_t mix(uint64_t hash, int64_t more)
 	return (hash ^ (uint64_t)more) * UINT64_C(0x9e3779b97f4a7c15) + (hash >> 29);
 }
 
-/* Another number than at the last beat when a monitor or a probe has another state. */
+/* Another number than at the last beat when a monitor or a probe has another state, or a setting has changed. */
 static uint64_t state_of_everything(struct coordinator *c)
 {
 	struct verdict_counts counts;
 	struct fleet_facts facts;
-	uint64_t hash = 0;
+	uint64_t hash = registry_count_changes(c->registry);
 
 	verdicts_counts(c->verdicts, &counts);
 	for (size_t i = 0; i < ARRAY_LEN(counts.by_state); i++)

@@ -52,15 +52,18 @@ def test_overview_changes(lab: Lab) -> None:
 
 @needs()
 def test_overview_beat(lab: Lab) -> None:
-    """The stream has a beat as data. Its mark changes with the state of a monitor; customers have no mark."""
+    """The stream has a beat as data. Its mark changes with the state of a monitor, and with a setting; customers have no mark."""
     coordinator = lab.coordinator().start()
     must = coordinator.api.must
-    lab.monitor(coordinator, "shop", "tcp", "127.0.0.1:9")
+    must("POST", f"{V1}/monitors", {"name": "backup", "heartbeat": "1d"})
+    report = "/beat/" + lab.secret(must("GET", f"{V1}/monitors/backup/heartbeat")["address"].rpartition("/beat/")[2])
     stream = Stream(coordinator, path=f"{V1}/stream")
     first = stream.wait("a beat", lambda event: event[1] == "beat")[2]
     check(first["judged_at"] <= first["at"], f"the times of {first}")
-    must("POST", f"{V1}/monitors/shop/pause")
-    stream.wait("a beat with another mark", lambda event: event[1] == "beat" and event[2]["mark"] != first["mark"])
+    must("POST", f"{V1}/regions", {"name": "attic"})
+    second = stream.wait("the mark of the setting", lambda event: event[1] == "beat" and event[2]["mark"] != first["mark"])[2]
+    equal(coordinator.api.call("POST", report + "/fail", key=None).status, 200, "the job's report")
+    stream.wait("the mark of the state", lambda event: event[1] == "beat" and event[2]["mark"] not in (first["mark"], second["mark"]))
     stream.close()
     coordinator.api.key = lab.secret(must("POST", f"{V1}/keys", {"name": "acme", "organization": "acme"})["secret"])
     stream = Stream(coordinator, path=f"{V1}/stream")

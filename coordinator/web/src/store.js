@@ -3,16 +3,19 @@
 import { batch, computed, signal } from '@preact/signals';
 import { get, present, session } from './api.js';
 /** @import { AlertHead, Attention, MonitorHead as Monitor, Overview, Probe, Status } from './types' */
+/** @import { Reach } from './list/types' */
 
 const STALE_AFTER_MS = 15000;
 // The stream has a beat every 5 s. Without it, for example behind a proxy that holds streams back, the page asks by itself.
 const BEAT_LATE_MS = 8000;
-// After so long, the page asks although the beat says that no state has changed: a name may have.
+// After so long, the page asks although the beat says that nothing has changed: a mute may have ended.
 const LOOK_ANYWAY_MS = 60000;
 // The coordinator writes a sign of life every 10 s. When it has judged nothing for longer, what it says is old.
 const JUDGED_LATE_MS = 20000;
 
 export const status = signal(/** @type {Status | null} */ (null));
+/** Whom alerts would reach. Customers get this part of the status too. */
+export const reach = signal(/** @type {Reach | null} */ (null));
 export const monitors = signal(/** @type {Monitor[]} */ ([]));
 export const alerts = signal(/** @type {AlertHead[]} */ ([])); // those that are open
 export const incidents = signal(/** @type {Overview['incidents']} */ ([])); // those that are open
@@ -64,16 +67,24 @@ function take(o) {
   return true;
 }
 
+/** @param {Status} s */
+function takeStatus(s) {
+  status.value = session.value?.organizations === null ? s : null; // customers are not told how the coordinator is
+  reach.value = /** @type {Reach} */ (s.notifications);
+}
+
+/** The mark of the beat does not cover the status, such as a refused reload or a failing channel. */
+async function lookAtStatus() {
+  const who = session.value,
+    s = await get('/status').catch(() => null);
+  if (s && session.value === who) batch(() => takeStatus(s));
+}
+
 /** What has changed since the last look, or everything. */
 async function look() {
   const askedAt = present(),
-    who = session.value,
-    operator = who?.organizations === null; // customers are not told how the coordinator is
-  const [o, p, s] = await Promise.all([
-    get(revision ? `/overview?since=${revision}` : '/overview'),
-    get('/probes'),
-    operator ? get('/status') : null,
-  ]);
+    who = session.value;
+  const [o, p, s] = await Promise.all([get(revision ? `/overview?since=${revision}` : '/overview'), get('/probes'), get('/status')]);
   if (session.value !== who) return; // somebody else has logged in meanwhile
   const idle = Date.parse(o.at) - Date.parse(o.judged_at);
   batch(() => {
@@ -82,7 +93,7 @@ async function look() {
       refresh();
       return;
     }
-    status.value = s;
+    takeStatus(s);
     probes.value = p.items;
     heardAt.value = askedAt - (idle > JUDGED_LATE_MS ? idle : 0);
     now.value = present();
@@ -115,7 +126,7 @@ export async function refresh() {
   return current;
 }
 
-/** The mark of the beat that came with the last look: while it stays, no state has changed. */
+/** The mark of the beat that came with the last look: while it stays, no state or setting has changed. */
 let mark = '';
 
 /** @param {MessageEvent<string>} event */
@@ -126,6 +137,7 @@ function beat(event) {
   const isSame = said.mark !== undefined && said.mark === mark && ready.value && !stale.value;
   if (isSame && isFresh && present() - lookedAt < LOOK_ANYWAY_MS) {
     heardAt.value = present();
+    lookAtStatus();
     return;
   }
   const heard = heardAt.value;
@@ -157,6 +169,7 @@ function forget() {
   batch(() => {
     ready.value = false;
     status.value = null;
+    reach.value = null;
     monitors.value = [];
     alerts.value = [];
     incidents.value = [];

@@ -2,7 +2,7 @@
 // One alert, to which notifications link: first what is wrong and what to do about it, then its timeline and its evidence.
 import { useState } from 'preact/hooks';
 import { badgeOf, kindOf, signOf } from '../alerts.jsx';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { lang, t } from '../i18n.js';
 import { Actions } from '../monitor/actions.jsx';
@@ -19,8 +19,6 @@ import { Timeline } from './timeline.jsx';
 import { useSeats } from '../one_seat/one_seat.js';
 /** @import { Alert as Document } from '../types' */
 
-const POLL_MS = 5000; // a mute or the next escalation step changes an alert without an event
-
 /** @param {string} id */
 async function load(id) {
   const name = encodeURIComponent(id);
@@ -36,11 +34,11 @@ function Title({ a }) {
 
 /** @param {{ id: string }} props */
 function Page({ id }) {
-  const { value, replace, error } = useAnswer(() => load(id), [alerts.value, lang.value], POLL_MS);
+  const { value, replace, error } = useLive(() => load(id), [alerts.value, lang.value]);
   const [comment, setComment] = useState('');
   const monitor = value?.a.monitor,
     isLive = !value?.a.closed_at && monitors.value.some((m) => m.id === monitor?.id);
-  const live = useAnswer(async () => (isLive ? get(`/monitors/${monitor?.id}/explain`) : null), [isLive], POLL_MS);
+  const live = useLive(async () => (isLive ? get(`/monitors/${monitor?.id}/explain`) : null), [isLive]);
   useSeats(value?.a.quorum?.seats);
   if (!value)
     return (

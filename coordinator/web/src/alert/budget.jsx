@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // What the alert of an SLO shows in place of votes: the error budget as it is now, and the monitors that spend it.
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get } from '../api.js';
 import { duration, number, t } from '../i18n.js';
 import { State } from '../marks.jsx';
@@ -9,7 +9,6 @@ import { Panel } from '../ui/panel.jsx';
 /** @import { MonitorHead as Monitor } from '../types' */
 /** @import { Objective } from './types' */
 
-const POLL_MS = 5000;
 const MOST = 20;
 
 /** The rule of coverage_has() in coordinator/registry/coverage.c. @param {Objective} o @param {Monitor} m */
@@ -27,7 +26,7 @@ function covers(o, m) {
 
 /** @param {{ id: string }} props ID: of the SLO, which may have been removed since */
 export function Budget({ id }) {
-  const { value: o, error } = useAnswer(/** @returns {Promise<Objective>} */ () => get(`/objectives/${id}`), [id], POLL_MS);
+  const { value: o, error } = useLive(/** @returns {Promise<Objective>} */ () => get(`/objectives/${id}`), [id]);
   const budget = o?.standing?.budget,
     covered = o ? monitors.value.filter((m) => covers(o, m)).sort((x, y) => rank(x.state) - rank(y.state)) : [];
   return (

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Who was notified of an alert, who was woken, which notifications failed, and who is next.
 import { Check, CircleX, Clock } from 'lucide';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get, session } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { duration, lang, moment, t } from '../i18n.js';
@@ -14,7 +14,6 @@ import { Loading } from '../ui/loading.jsx';
 /** @typedef {Api<'delivery'>} Delivery */
 /** @typedef {Pick<Receiver, 'channel' | 'title' | 'person'>} Recipient */
 
-export const POLL_MS = 5000; // a delivery is no event of the stream
 /** So many lines of past and of future notifications are shown, which keeps the runbook in view. */
 const SHOWN = { past: 3, next: 2 };
 /** @type {Record<string, string>} */
@@ -95,10 +94,9 @@ function nobodyWords(a) {
 
 /** @param {{ a: Alert }} props */
 export function Recipients({ a }) {
-  const { value, error } = useAnswer(
+  const { value, error } = useLive(
     () => Promise.all([get(`/alerts/${a.case}/deliveries`), get(`/alerts/${a.case}/receivers`)]),
     [a.case, a.state, a.muted_until],
-    POLL_MS,
   );
   if (!value) return error ? <Problem error={error} /> : <Loading rows={2} />;
   const [{ items: deliveries }, { items: plans }] = value;

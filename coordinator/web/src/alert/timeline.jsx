@@ -2,7 +2,7 @@
 // What happened to an alert, minute by minute, and the form for a comment.
 import { Bell } from 'lucide';
 import { signOf } from '../alerts.jsx';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get } from '../api.js';
 import { duration, t } from '../i18n.js';
 import { Seats, When } from '../marks.jsx';
@@ -10,7 +10,7 @@ import { StateIcon } from '../ui/badge.jsx';
 import { Button } from '../ui/button.jsx';
 import { Icon } from '../ui/icon.jsx';
 import { Panel } from '../ui/panel.jsx';
-import { POLL_MS, byPerson, recipientWords } from './recipients.jsx';
+import { byPerson, recipientWords } from './recipients.jsx';
 import { authorOf } from './summary.jsx';
 import { unitOf } from './unit.js';
 /** @import { Alert, Api, Vote } from '../types' */
@@ -68,7 +68,7 @@ function story(a, deliveries) {
  * @param {{ a: Alert, comment: string, onInput: (comment: string) => void, onSend?: () => Promise<unknown> }} props
  */
 export function Timeline({ a, comment, onInput, onSend }) {
-  const { value } = useAnswer(() => get(`/alerts/${a.case}/deliveries`), [a.case, a.state], POLL_MS);
+  const { value } = useLive(() => get(`/alerts/${a.case}/deliveries`), [a.case, a.state]);
   return (
     <Panel
       id="line"

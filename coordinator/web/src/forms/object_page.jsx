@@ -2,7 +2,7 @@
 // The list of a kind of object, and the form that creates, changes or removes one. ?edit=ID and ?new=1 in the address select the form.
 import { FileText, Plus } from 'lucide';
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../answer.js';
+import { useAnswer, useLive } from '../answer.js';
 import { get, getAll, may, send, unlessChanged } from '../api.js';
 import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
@@ -128,7 +128,7 @@ function Loaded({ kind, id }) {
 function List({ kind, editable }) {
   const [version, setVersion] = useState(0);
   const reload = () => setVersion((n) => n + 1);
-  const { value: items, error } = useAnswer(() => /** @type {Promise<T[]>} */ (getAll(kind.list)), [kind.list, version]);
+  const { value: items, error } = useLive(() => /** @type {Promise<T[]>} */ (getAll(kind.list)), [kind.list, version]);
   /** @param {T} item */
   const actions = (item) => (
     <span class="row-actions">

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The job of a heartbeat: where it reports, when it last did, and when the next report is due.
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { inZone } from '../forms/time_zones.js';
@@ -27,7 +27,7 @@ const Fact = ({ name, children }) =>
 
 /** @param {{ id: string }} props */
 function Details({ id }) {
-  const { value: job, replace, error } = useAnswer(() => get(`/monitors/${id}/heartbeat`), [id], 5000);
+  const { value: job, replace, error } = useLive(() => get(`/monitors/${id}/heartbeat`), [id]);
   if (!job) return <Problem error={error} />;
   return (
     <dl class="beat">

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Links that show a graph without a login: creating, listing and revoking them, and the page that they lead to.
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../answer.js';
+import { useAnswer, useLive } from '../answer.js';
 import { get, may, present, send } from '../api.js';
 import { Form, Problem, useRefusal } from '../forms/form.jsx';
 import { milliseconds } from '../history.js';
@@ -22,7 +22,7 @@ const periodText = (g) =>
 /** The links of one MONITOR, or of all. They are read again when VERSION changes. @param {{ monitor?: string, version?: string }} props */
 function Links({ monitor, version }) {
   const [revoked, count] = useState(0);
-  const { value, error } = useAnswer(() => get('/shared-graphs'), [version, revoked]);
+  const { value, error } = useLive(() => get('/shared-graphs'), [version, revoked]);
   /** @type {SharedGraph[]} */
   const items = (value?.items ?? []).filter((/** @type {SharedGraph} */ g) => !monitor || g.monitor === monitor);
   /** @param {SharedGraph} g */

@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: MIT
 // The bar on every page while alerts would reach nobody, or a channel cannot deliver.
-import { useAnswer } from '../answer.js';
-import { get, session } from '../api.js';
 import { duration, number, t } from '../i18n.js';
 import { seesAll } from '../pages.js';
-import { place } from '../place.js';
-import { monitors, now, stale } from '../store.js';
+import { now, reach, stale } from '../store.js';
 import { isNamed, organizationTitle, shortName } from '../organizations.js';
 /** @import { Reach } from './types' */
 
-const EVERY_MS = 10000;
 const NAMED = 3;
 
 /** @param {string[]} names */
@@ -34,19 +30,14 @@ function failingWords(failing) {
 }
 
 export function ReachBar() {
-  const who = session.value;
-  const { value } = useAnswer(
-    async () => (document.hidden ? null : { who, reach: /** @type {Reach} */ ((await get('/status')).notifications) }),
-    [who, place.value.pathname, monitors.value.length > 0, stale.value],
-    EVERY_MS,
-  );
-  if (!value || value.who !== who || stale.value) return null;
-  const unrouted = unroutedWords(value.reach),
-    failing = failingWords(value.reach.failing_channels);
+  const value = reach.value;
+  if (!value || stale.value) return null;
+  const unrouted = unroutedWords(value),
+    failing = failingWords(value.failing_channels);
   return unrouted || failing ? (
     <aside class="reach" aria-label={t('reach_title')}>
       <bdi>{`${unrouted} ${failing}`}</bdi> <a href="/settings/channels">{t('reach_channels')}</a>{' '}
-      {!value.reach.has_channel && <a href="/settings/contacts">{t('reach_people')}</a>}
+      {!value.has_channel && <a href="/settings/contacts">{t('reach_people')}</a>}
     </aside>
   ) : null;
 }

@@ -3,7 +3,7 @@
 import { Runbook } from '../alert/cause.jsx';
 import { unitOf } from '../alert/unit.js';
 import { kindOf, lastedOf, signOf } from '../alerts.jsx';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { milliseconds } from '../history.js';
@@ -20,7 +20,6 @@ import { RecipientList } from './recipient_list.jsx';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Alert, Explanation, Monitor, Result } from '../types' */
 
-const POLL_MS = 5000;
 /** The reasons to wait that the coordinator explains by seats and votes. */
 const VOTE_HOLDS = ['start', 'silence', 'pace', 'backoff', 'undetermined_after', 'intermittent'];
 
@@ -84,7 +83,7 @@ const PastAlerts = ({ alerts, error }) => (
 
 /** Who would be notified of an outage that began now. @param {{ id: string }} props */
 function Recipients({ id }) {
-  const { value, error } = useAnswer(() => get(`/monitors/${id}/receivers`), [id], POLL_MS);
+  const { value, error } = useLive(() => get(`/monitors/${id}/receivers`), [id]);
   return (
     <Panel id="told" title={t('monitor_recipients')}>
       <Problem error={error} />
@@ -136,7 +135,7 @@ function Settings({ m }) {
 
 /** MEMO is given if no summary has it. @param {{ m: Monitor, e: Explanation, results: Result[], memo?: string | null }} props */
 export function Details({ m, e, results, memo }) {
-  const past = useAnswer(() => get(`/alerts?state=any&limit=8&monitor=${m.id}`), [m.id, String(e.alerts)], POLL_MS);
+  const past = useLive(() => get(`/alerts?state=any&limit=8&monitor=${m.id}`), [m.id, String(e.alerts)]);
   const newest = [...new Map([...results].reverse().map((r) => [r.region, r])).values()].sort(byRegion), // of each region
     failed = newest.find((r) => r.verdict === 'down');
   /** The most useful result: that of a region that sees an outage, if it has what is wanted. @param {(r: Result) => unknown} has */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // One monitor: first its regions, what is wrong and what to do about it, then its history, its recent checks, and the details.
 import { AlertSummary } from '../alert/summary.jsx';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get, present } from '../api.js';
 import { Heartbeat } from '../history/heartbeat.jsx';
 import { Availability, History } from '../history/history.jsx';
@@ -24,8 +24,6 @@ import { Regions } from './regions.jsx';
 import { Dispute, Silences, StateSummary, Waking, Weaknesses, isTroubled } from './state.jsx';
 import { useSeats } from '../one_seat/one_seat.js';
 /** @import { Alert } from '../types' */
-
-const POLL_MS = 5000;
 
 /** An outage leads, then the other critical alerts. @param {Alert} a */
 const rank = (a) => (a.kind === 'down' ? 0 : a.severity === 'critical' ? 1 : 2);
@@ -55,8 +53,8 @@ async function loadResults(id) {
 /** @param {{ id: string }} props */
 function Page({ id }) {
   const head = monitors.value.find((x) => x.id === id || x.name === id);
-  const { value, replace, error } = useAnswer(() => load(id), [lang.value, head?.label], POLL_MS),
-    recent = useAnswer(() => loadResults(id), [lang.value, head?.label], POLL_MS);
+  const { value, replace, error } = useLive(() => load(id), [lang.value, head?.label]),
+    recent = useLive(() => loadResults(id), [lang.value, head?.label]);
   useSeats(value?.e.rule?.seats);
   if (!value && error) return <PageHeader title={t('not_found')} description={error} />;
   if (!value)

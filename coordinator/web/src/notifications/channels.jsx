@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // All channels with their state, and the notifications that could not be delivered.
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { valueWords } from '../forms/controls.jsx';
@@ -26,8 +26,8 @@ const personOf = (r, name) => (r.channels.some((c) => c.name === name) ? undefin
 
 /** @param {{ all: Receivers[], reload: () => Promise<void> }} props */
 function States({ all, reload }) {
-  const { value, error } = useAnswer(() => get('/channels'), [all], 5000);
-  const unused = useAnswer(async () => {
+  const { value, error } = useLive(() => get('/channels'), [all]);
+  const unused = useLive(async () => {
     const routed = all.filter((r) => r.routes.some((route) => !route.silent));
     const lists = await Promise.all(routed.map((r) => get(`/receivers/${encodeURIComponent(r.organization)}/status`)));
     return lists.flatMap((status, i) => status.unused.map((name) => `${routed[i].organization}/${name}`));

@@ -2,7 +2,7 @@
 // What the pages about an organization's receivers share.
 // In the address, ?org selects the document, ?list one of its lists, and ?edit=NAME an item; without ?edit the item is new.
 import { Plus } from 'lucide';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { Refused, get, may } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { t } from '../i18n.js';
@@ -31,7 +31,8 @@ async function load() {
 
 /** The page for the document that the address selects. @param {{ children: (r: Receivers, reload: () => Promise<void>, all: Receivers[]) => ComponentChildren }} props */
 export function WithReceivers({ children }) {
-  const { value: all, error, replace } = useAnswer(load, []);
+  // A form stays as it was opened, and finds the changes of others when it is saved.
+  const { value: all, error, replace } = useLive(load, [], Boolean(editedList()));
   if (!all) return error ? <Problem error={error} /> : <Loading />;
   const wanted = place.value.searchParams.get('org'),
     receivers = wanted ? all.find((r) => r.organization === wanted) : all[0];
@@ -40,8 +41,7 @@ export function WithReceivers({ children }) {
 }
 
 /** Who gets the alerts of RECEIVERS, and who gets none. @param {Receivers} receivers */
-export const useStatus = (receivers) =>
-  useAnswer(() => get(`/receivers/${encodeURIComponent(receivers.organization)}/status`), [receivers], 60000);
+export const useStatus = (receivers) => useLive(() => get(`/receivers/${encodeURIComponent(receivers.organization)}/status`), [receivers]);
 
 /** @param {{ receivers: Receivers, all: Receivers[] }} props */
 export const OrganizationChoice = ({ receivers, all }) =>

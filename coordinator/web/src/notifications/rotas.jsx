@@ -2,7 +2,7 @@
 // On-call schedules: four weeks of each as a calendar, overrides, and the link for calendar programs.
 import { CalendarClock } from 'lucide';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get, may, present, send } from '../api.js';
 import { Copy } from '../ui/copy.jsx';
 import { useDraft } from '../draft/draft.js';
@@ -131,7 +131,7 @@ function Unused({ receivers, reload, name }) {
 
 /** The schedules of one organization in short. UNUSED are the names that no route leads to. @param {Props & { unused: string[] }} props */
 export function OnCallNow({ receivers, reload, unused }) {
-  const all = useAnswer(() => get('/rotas'), [receivers], 60000).value?.items ?? [],
+  const all = useLive(() => get('/rotas'), [receivers]).value?.items ?? [],
     rotas = all.filter((rota) => rota.organization === receivers.organization);
   return rotas.length === 0 ? null : (
     <Panel title={t('rota_everybody')}>
@@ -151,11 +151,10 @@ export function OnCallNow({ receivers, reload, unused }) {
 /** @param {Props & { name: string, isUnused?: boolean }} props */
 function Schedule({ receivers, name, reload, isUnused }) {
   const id = encodeURIComponent(`${receivers.organization}/${name}`);
-  const { value: rota, error } = useAnswer(
+  const { value: rota, error } = useLive(
     /** @returns {Promise<RotaState>} */
     () => get(`/rotas/${id}?limit=500&from=${midnight(0).toISOString()}&to=${midnight(28).toISOString()}`),
     [receivers],
-    60000,
   );
   const [period, propose] = useState(/** @type {Partial<Shift> | null} */ (null)),
     [feed, showFeed] = useState('');
@@ -213,7 +212,7 @@ function Schedule({ receivers, name, reload, isUnused }) {
 
 /** Who is on call in all organizations at once. @param {{ all: Receivers[] }} props */
 function Everybody({ all }) {
-  const rotas = useAnswer(() => get('/rotas'), [all], 60000).value?.items ?? [];
+  const rotas = useLive(() => get('/rotas'), [all]).value?.items ?? [];
   /** @param {RotaState} rota */
   const shift = (rota) => shiftWords(all.find((r) => r.organization === rota.organization) ?? all[0], rota);
   return rotas.length < 2 ? null : (

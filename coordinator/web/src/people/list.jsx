@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: MIT
 // What the lists of people, keys and sessions share.
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { getAll, may, FIRST_KEY } from '../api.js';
 import { moment, t } from '../i18n.js';
 import { organizationTitles, severalOrganizations } from '../organizations.js';
 import { now } from '../store.js';
-
-const REFRESH_MS = 5000; // an accepted invitation or a scanned code changes several lists
 
 /** @param {string | null | undefined} at */
 export const when = (at) => (at ? moment(at, now.value) : '–');
@@ -21,7 +19,7 @@ export function accessWords(login) {
 /** What LOAD returns, which is read again regularly, and by `refresh`. @template T @param {() => Promise<T>} load @param {unknown} [input] */
 export function useRefreshed(load, input) {
   const [version, setVersion] = useState(0);
-  return { ...useAnswer(load, [version, input], REFRESH_MS), refresh: () => setVersion((n) => n + 1) };
+  return { ...useLive(load, [version, input]), refresh: () => setVersion((n) => n + 1) };
 }
 
 /** The keys and invitations, which only admins can read. Whom they belong to depends on RECEIVERS. @param {unknown} receivers */

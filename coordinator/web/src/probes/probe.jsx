@@ -2,7 +2,7 @@
 // One probe, and what an operator can do with it; and the regions.
 import { MapPin } from 'lucide';
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { ObjectPage } from '../forms/object_page.jsx';
@@ -18,12 +18,10 @@ import { Panel } from '../ui/panel.jsx';
 import { Joining } from './add.jsx';
 import { Reason, Standing } from './probes.jsx';
 
-const POLL_MS = 5000;
-
 /** @param {{ name: string }} props */
 export function ProbePage({ name }) {
   const id = encodeURIComponent(name);
-  const { value: p, error, replace } = useAnswer(() => get(`/probes/${id}`), [id], POLL_MS);
+  const { value: p, error, replace } = useLive(() => get(`/probes/${id}`), [id]);
   const [credentials, setCredentials] = useState(/** @type {import('./add.jsx').Credentials | null} */ (null));
   /** @param {Promise<import('../types').Probe>} request */
   const change = async (request) => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The status of the regions, and the sentences about a region with trouble.
 import { computed } from '@preact/signals';
-import { useAnswer } from '../answer.js';
+import { LIVE_MS, useAnswer } from '../answer.js';
 import { get } from '../api.js';
 import { number, t } from '../i18n.js';
 import { monitors, probes } from '../store.js';
@@ -10,7 +10,6 @@ import { responseText } from './result.jsx';
 
 /** @typedef {Api<'region_status'>} RegionStatus */
 
-const EVERY_MS = 15000;
 const EACH_MS = 3; // the coordinator reads every monitor, so many of them are requested less often
 
 /** Changes when the status should be requested at once: with the probes, and as the failures in one region double or halve. */
@@ -23,7 +22,7 @@ export const useRegionStatus = () =>
   useAnswer(
     async () => (document.hidden ? null : (await get('/overview/regions')).items),
     [symptoms.value],
-    Math.max(EVERY_MS, monitors.value.length * EACH_MS),
+    Math.max(LIVE_MS, monitors.value.length * EACH_MS),
   );
 
 /** @param {RegionStatus} r */

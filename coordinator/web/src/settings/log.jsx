@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The audit log, a page at a time.
 import { ScrollText } from 'lucide';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { has, low, moment, t, utc } from '../i18n.js';
@@ -43,7 +43,7 @@ const row = (c) => [
 
 export function Log() {
   const cursor = place.value.searchParams.get('cursor');
-  const { value, error } = useAnswer(() => get(`/audit?${new URLSearchParams({ limit: '50', ...(cursor && { cursor }) })}`), [cursor]);
+  const { value, error } = useLive(() => get(`/audit?${new URLSearchParams({ limit: '50', ...(cursor && { cursor }) })}`), [cursor]);
   return (
     <section aria-labelledby="audit">
       <PageHeader id="audit" title={t('s_audit')} />

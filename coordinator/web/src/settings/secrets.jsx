@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Secrets: their names and what uses them. A value can be replaced, but never read.
 import { KeyRound, Plus } from 'lucide';
-import { useAnswer } from '../answer.js';
+import { useAnswer, useLive } from '../answer.js';
 import { Refused, get, may, send, session } from '../api.js';
 import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
@@ -74,7 +74,7 @@ export function Secrets() {
   const query = place.value.searchParams,
     editable = may(seesAll() ? 'editor' : 'admin');
   const load = () => Promise.all([get('/secrets'), get('/receivers')]);
-  const { value, error, replace } = useAnswer(load, [`${query}`]);
+  const { value, error, replace } = useLive(load, [`${query}`]);
   if (!value) return error ? <Problem error={error} /> : <Loading />;
   /** @type {[{ items: Secret[] }, { items: Receivers[] }]} */
   const [{ items }, receivers] = value;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The steps of a first visit. Each is ticked when the coordinator shows that it is done.
 import { signal } from '@preact/signals';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { FIRST_KEY, get, getAll, may, session } from '../api.js';
 import { t } from '../i18n.js';
 import { knowsTimeZones, ownOrganization, timeZoneOf } from '../organizations.js';
@@ -21,9 +21,9 @@ function dismiss() {
 /** Shown until all steps are done or the viewer dismisses them, and always while there is no monitor. */
 export function StepList() {
   const wanted = ready.value && may('editor') && !(dismissed.value && monitors.value.length > 0);
-  const channels = useAnswer(async () => (wanted ? get('/channels') : null), [wanted]).value?.items;
+  const channels = useLive(async () => (wanted ? get('/channels') : null), [wanted]).value?.items;
   const isNameless = wanted && may('admin') && session.value?.name === FIRST_KEY;
-  const keys = useAnswer(async () => (isNameless ? getAll('/keys') : null), [isNameless]).value;
+  const keys = useLive(async () => (isNameless ? getAll('/keys') : null), [isNameless]).value;
   if (!wanted || !channels || (isNameless && !keys) || !knowsTimeZones()) return null;
   const regions = new Set(probes.value.filter((p) => p.standing === 'voting').map((p) => p.region)).size;
   // A probe that is down later does not bring the steps back.

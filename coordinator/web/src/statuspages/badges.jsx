@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The badges of a public status page, with their Markdown.
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../answer.js';
+import { useAnswer, useLive } from '../answer.js';
 import { get } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { t } from '../i18n.js';
@@ -43,7 +43,7 @@ function Picker({ id, page }) {
 /** A private page offers none, because the URL of a badge would reveal that of the page. @param {{ name: string }} props */
 export function Badges({ name }) {
   const id = encodeURIComponent(name);
-  const { value: page, error } = useAnswer(() => get(`/status-pages/${id}`), [id]);
+  const { value: page, error } = useLive(() => get(`/status-pages/${id}`), [id]);
   return (
     <>
       <PageHeader title={t('sp_badges')} back={{ href: where({ badges: '' }), text: t('s_pages') }} />

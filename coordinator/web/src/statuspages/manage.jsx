@@ -2,7 +2,7 @@
 // The incidents and subscribers of a status page.
 import { ExternalLink } from 'lucide';
 import { useEffect, useState } from 'preact/hooks';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { day, t } from '../i18n.js';
@@ -20,7 +20,7 @@ import { Incidents } from './incidents/list.jsx';
 /** @param {{ id: string, page: Page }} props */
 function Subscribers({ id, page }) {
   const [version, setVersion] = useState(0);
-  const { value, error } = useAnswer(() => get(`/status-pages/${id}/subscribers`), [page.url, version]);
+  const { value, error } = useLive(() => get(`/status-pages/${id}/subscribers`), [page.url, version]);
   const items = value?.items ?? [];
   const through = page.email_channel ? t('sp_channel', { name: shortName(page.email_channel) }) : t('sp_no_channel');
   /** @param {Subscriber} s */
@@ -44,7 +44,7 @@ function Subscribers({ id, page }) {
 /** @param {{ name: string }} props */
 export function Manage({ name }) {
   const id = encodeURIComponent(name);
-  const { value: page, replace: show, error } = useAnswer(() => get(`/status-pages/${id}`), [id], 15000);
+  const { value: page, replace: show, error } = useLive(() => get(`/status-pages/${id}`), [id]);
   useEffect(() => () => void refresh(), []); // the home page lists the open incidents
   return (
     <>

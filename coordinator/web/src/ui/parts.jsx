@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // What the settings are made of: tables, and buttons that say what came of them.
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../answer.js';
+import { useLive } from '../answer.js';
 import { get } from '../api.js';
 import { Problem } from '../forms/form.jsx';
 import { t } from '../i18n.js';
@@ -70,7 +70,7 @@ export function Table({ items, heads: all, row: cellsOf, id: keyOf }) {
 export function Part({ name, path, heads, row, id, none }) {
   const [version, setVersion] = useState(0);
   const reload = () => setVersion((n) => n + 1);
-  const { value, error } = useAnswer(() => get(path), [path, version]);
+  const { value, error } = useLive(() => get(path), [path, version]);
   /** @type {T[]} */
   const items = value ? /** @type {{ items: T[] }} */ (value).items : [];
   return (
