@@ -46,7 +46,7 @@ def test_dashboard_regions(lab: Lab) -> None:
     w.harm("down", ("docs",), "tokyo")
     wait_cells(browser, "docs", "Up N ms", "Down", "Up N ms")
     browser.wait_text(".problems", "Fails only in Tokyo", 60)
-    browser.wait_text("h1", "1 monitor is partly down")
+    browser.wait_text("h1", "1 monitor fails from Tokyo")
     wait_lines(browser)
     look(browser, "regions-3-one-site")
     browser.resize(390)

@@ -11,7 +11,7 @@ cd build/web
 if [ "${1:-}" = --write ]; then
     node_modules/.bin/biome format --write --colors=off .
     cp -r src build.mjs bundle.mjs dev.mjs words.mjs ../../coordinator/web/
-    cp catalogues.mjs options.mjs ../../tests/web/
+    cp catalogues.mjs headlines.mjs options.mjs rules.mjs ../../tests/web/
     cp oidc_provider.js ../../tests/oidc/provider.js
     cp applications/* ../../tests/applications/
     cp status_page/* ../../coordinator/statuspages/assets/
@@ -33,6 +33,7 @@ fi
 node catalogues.mjs src
 node texts.mjs src
 node rules.mjs src
+node headlines.mjs src
 node options.mjs src <../../docs/reference/openapi.json
 faults=$(node fields.mjs <../../docs/reference/openapi.json)
 [ -z "$faults" ] || { echo "$faults" >&2; exit 1; }

@@ -8,7 +8,7 @@ import { session } from './api.js';
 /** @import { Refused } from './api.js' */
 import { Saved } from './draft/saved.jsx';
 import { ChangeWarnings } from './draft/warnings.jsx';
-import { headline } from './home/headline.js';
+import { headline, isDown } from './home/headline.js';
 import { clock, duration, lang, t } from './i18n.js';
 import { ReachBar } from './list/reach.jsx';
 import { findSession } from './login/links.js';
@@ -35,7 +35,7 @@ effect(() => {
 });
 
 // A pinned tab has no title, so its icon shows an outage.
-const icon = computed(() => `/assets/${monitors.value.some((m) => m.state === 'down') ? 'outage' : 'icon'}.svg`);
+const icon = computed(() => `/assets/${monitors.value.some(isDown) ? 'outage' : 'icon'}.svg`);
 effect(() => document.querySelector('link[rel=icon]')?.setAttribute('href', icon.value));
 
 function Page() {

@@ -54,7 +54,8 @@ let revision = '';
 function take(o) {
   const known = new Map(o.whole ? [] : monitors.value.map((m) => [m.id, m]));
   const moved = o.monitors.some((m) => known.get(m.id)?.name !== m.name);
-  for (const m of o.monitors) known.set(m.id, m);
+  // After a restart, the state is pending until votes arrive, while the label has the outage that is still open.
+  for (const m of o.monitors) known.set(m.id, m.label === 'down' ? { ...m, state: 'down' } : m);
   if (known.size !== o.total) return false; // some were removed
   if (o.whole || o.monitors.length) {
     const list = [...known.values()];

@@ -48,6 +48,7 @@ export default {
   nobody_knows: 'The state of {a} is undetermined',
   is_degraded: 'Nothing is down, {n} degraded',
   count_confirming: '{n} {n|failure is|failures are} being confirmed',
+  count_regional: '{n} {n|monitor fails|monitors fail} from {names}',
   count_partly_down: '{n} {n|monitor is|monitors are} partly down',
   count_degraded: '{n} degraded',
   count_separator: ', ',

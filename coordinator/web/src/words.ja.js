@@ -48,6 +48,7 @@ export default {
   nobody_knows: '{a} は判定できません',
   is_degraded: '停止はありません。低下 {n}\u00a0件',
   count_confirming: '失敗を確認中 {n}\u00a0件',
+  count_regional: '{names} から失敗 {n}\u00a0件',
   count_partly_down: '一部停止 {n}\u00a0件',
   count_degraded: '低下 {n}\u00a0件',
   count_separator: '、',

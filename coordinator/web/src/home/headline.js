@@ -3,6 +3,7 @@
 import { number, t } from '../i18n.js';
 import { alerted, monitors, ready, seatsOf } from '../store.js';
 import { distinctName } from '../organizations.js';
+import { regionNames } from '../regions/names.js';
 /** @import { MonitorHead as Monitor } from '../types' */
 
 /** The worst comes first. */
@@ -27,18 +28,28 @@ function downWords(down) {
 
 /** Counts the monitors that fail without being down, whose state may still be up; empty: there are none. @param {Monitor[]} list */
 function failingWords(list) {
-  const n = { count_confirming: 0, count_partly_down: 0, count_degraded: 0 };
+  const n = { count_confirming: 0, count_regional: 0, count_partly_down: 0, count_degraded: 0 },
+    regions = new Set(/** @type {string[]} */ ([]));
   for (const m of list) {
     if (m.confirming) n.count_confirming++;
-    else if (m.label === 'partly_down' || (m.failing_regions && m.state !== 'maintenance')) n.count_partly_down++;
+    else if (m.failing_regions && m.state !== 'maintenance') {
+      n.count_regional++;
+      for (const region of m.failing_regions) regions.add(region);
+    } else if (m.label === 'partly_down') n.count_partly_down++;
     else if (m.state === 'degraded') n.count_degraded++;
   }
-  if (!n.count_confirming && !n.count_partly_down) return '';
+  if (!n.count_confirming && !n.count_regional && !n.count_partly_down) return '';
   return Object.entries(n)
     .filter(([, count]) => count)
-    .map(([key, count]) => t(key, { n: count }))
+    .map(([key, count]) => t(key, { n: count, names: regionNames([...regions]) }))
     .join(t('count_separator'));
 }
+
+/** An outage that began before a maintenance lasts until its alert closes. @param {Monitor} m */
+export const isDown = (m) =>
+  m.state === 'down' || (m.state === 'maintenance' && Boolean(alerted.value.get(m.id)?.some((a) => a.kind === 'down')));
+/** After a restart, only votes show which side a flapping monitor is on. @param {Monitor} m */
+const isUnknown = (m) => m.state === 'undetermined' || (m.state === 'pending' && m.label === 'flapping');
 
 /** A sentence about the monitors of LIST. @param {Monitor[]} list */
 export function headline(list) {
@@ -46,14 +57,12 @@ export function headline(list) {
   if (!monitors.value.length) return t('nothing');
   if (!list.length) return t('no_match');
   const n = countStates(list);
-  /** @param {string} state */
-  const inState = (state) =>
-    list.filter((m) => m.state === state).sort((a, b) => +!b.silent - +!a.silent || ((a.since ?? '') < (b.since ?? '') ? 1 : -1));
-  if (n.down) return downWords(inState('down'));
-  if (n.undetermined) {
-    const [m] = inState('undetermined');
-    return t('nobody_knows', { a: short(m) + (n.undetermined > 1 ? ` +${n.undetermined - 1}` : ''), seats: seatsOf(m.id) });
-  }
+  /** @param {(m: Monitor) => boolean} test */
+  const those = (test) => list.filter(test).sort((a, b) => +!b.silent - +!a.silent || ((a.since ?? '') < (b.since ?? '') ? 1 : -1));
+  const down = those(isDown);
+  if (down.length) return downWords(down);
+  const [m, ...others] = those(isUnknown);
+  if (m) return t('nobody_knows', { a: short(m) + (others.length ? ` +${others.length}` : ''), seats: seatsOf(m.id) });
   const failing = failingWords(list);
   if (failing) return failing;
   if (n.degraded) return t('is_degraded', { n: n.degraded });

@@ -14,8 +14,8 @@ import { Loading } from '../ui/loading.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { Table } from '../ui/parts.jsx';
-import { failuresOf, regionNames } from './names.js';
-import { timesOf, useRegionStatus } from './status.js';
+import { failuresOf } from './names.js';
+import { headline, isIdle, isUnproven, timesOf, useRegionStatus } from './status.js';
 /** @import { RegionStatus } from './status.js' */
 
 const NAMED = 5;
@@ -24,8 +24,13 @@ const STATES = { silent: 'undetermined', failing: 'down', partly_silent: 'undete
 
 /** @param {RegionStatus} r */
 const rank = (r) => Object.keys(STATES).indexOf(r.trouble);
-/** A region whose probes are new, drained or revoked has no trouble, but does not work either. @param {RegionStatus} r */
-const isIdle = (r) => r.trouble === 'none' && r.probes.voting === 0;
+
+/** @param {{ r: RegionStatus }} props */
+function State({ r }) {
+  if (isIdle(r)) return <Badge state="paused">{t('regions_idle')}</Badge>;
+  if (isUnproven(r)) return <Badge state="undetermined">{t('regions_unproven')}</Badge>;
+  return <Badge state={STATES[r.trouble]}>{t(`regions_trouble_${r.trouble}`)}</Badge>;
+}
 
 /** @param {{ region: string }} props */
 function Probes({ region }) {
@@ -88,20 +93,11 @@ const Speed = ({ r }) => (
 /** @param {RegionStatus} r @param {boolean} canCompare There are other regions. */
 const row = (r, canCompare) => [
   r.failing_only_here.count ? <a href={failuresOf(r.name)}>{r.title ?? r.name}</a> : (r.title ?? r.name),
-  <Badge key="state" state={isIdle(r) ? 'paused' : STATES[r.trouble]}>
-    {t(isIdle(r) ? 'regions_idle' : `regions_trouble_${r.trouble}`)}
-  </Badge>,
+  <State key="state" r={r} />,
   <Probes key="probes" region={r.name} />,
   ...(canCompare ? [<Failures key="failures" r={r} />] : []),
   <Speed key="speed" r={r} />,
 ];
-
-/** @param {RegionStatus[] | null} list */
-function headline(list) {
-  const names = list?.filter((r) => r.trouble !== 'none').map((r) => r.name) ?? [];
-  if (names.length) return t('regions_headline_trouble', { names: regionNames(names) });
-  return t(list?.some((r) => !isIdle(r)) ? 'regions_headline_none' : 'regions');
-}
 
 export function RegionsPage() {
   const { value, error } = useRegionStatus(),

@@ -26,6 +26,7 @@ export default {
   regions_trouble_silent: 'No results',
   regions_trouble_partly_silent: 'Some results missing',
   regions_idle: 'No active probe',
+  regions_unproven: 'No check succeeds',
   regions_only_here: 'Monitors that fail only here',
   regions_count: '{n} of {of}',
   regions_no_failure: 'None of {of}',

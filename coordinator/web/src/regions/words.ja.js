@@ -26,6 +26,7 @@ export default {
   regions_trouble_silent: '結果なし',
   regions_trouble_partly_silent: '一部の結果なし',
   regions_idle: '稼働中のプローブなし',
+  regions_unproven: '成功したチェックなし',
   regions_only_here: 'ここでのみ失敗',
   regions_count: '{of} 件中 {n} 件',
   regions_no_failure: '{of} 件中なし',
