@@ -7,12 +7,19 @@ from lab import Lab, check, equal, free_port, wait_for, write
 from needs import needs
 from peers import Nginx, Receiver, Site, certificates, server
 from test_dashboard import ENTER, PICTURES, log_in, look
+from test_dashboard_words import visit
 from test_discover import GONE
 from test_rdap import Registry
 from test_status_pages import remember
 from ui_list import act, column, confirm, select, sort_by, wait_order
 
 V1 = "/api/v1"
+HOLD_SECOND_REMOVAL = """const real = fetch;
+    let n = 0;
+    window.fetch = async (url, options) => {
+        if (options.method === 'DELETE' && ++n === 2) await new Promise((resolve) => { window.release = resolve; });
+        return real(url, options);
+    }"""
 
 
 @needs("browser", "slow")
@@ -164,9 +171,20 @@ def test_dashboard_bulk(lab: Lab) -> None:
     look(browser, "list-failures")
 
     select(browser, "all monitors of the list")
+    visit(browser, "/?q=tier%3Dgold")
+    browser.wait_text(".bulk", "2 selected")
+    press(browser, "Clear selection", ".bulk")
+    visit(browser, "/")
+    browser.wait_text(".monitors", "filed")
+    equal(browser.run("return document.querySelectorAll('.monitors :checked').length"), 0, "what stays selected of the hidden monitors")
+
+    select(browser, "all monitors of the list")
     browser.type("#search", "tier=gold")
     wait_order(browser, "a", "b")
-    act(browser, "Remove", {}, "2 of 2")
+    browser.run(HOLD_SECOND_REMOVAL)
+    act(browser, "Remove", {}, "1 of 2")
+    browser.wait_run("the second removal", "window.release?.(); return window.release")
+    browser.wait_text(".bulk", "2 of 2")
     equal(sorted(m["name"] for m in coordinator.api.items(f"{V1}/monitors")), ["domain", "filed", "other"], "what the filter has hidden")
 
     # In the order of the list, each parent comes before its dependent. The dependent of p9 is not selected.

@@ -131,6 +131,7 @@ def test_dashboard_first_evening(lab: Lab) -> None:
     visit(browser, "/")
     browser.wait_text("thead .l-day", "Latest checks", 60)
     equal(browser.run("return [...document.querySelectorAll('.l-day path, .l-region, .l-regions')].map((x) => x.getAttribute('class'))"), ["s-up"], "the row")
+    browser.click("td.l-day svg")  # its middle is an empty slot, and look() notices an exception
     look(browser, "regions-1-overview")
     visit(browser, "/regions")
     browser.wait_text("h1", "No region has a problem")

@@ -76,16 +76,16 @@ function Confirm({ operation: { title, lasts, hint, edits }, chosen, run }) {
   );
 }
 
-/** @param {{ title: string, progress: Progress }} props */
-const Outcome = ({ title, progress: { total, done, failures } }) => (
+/** This is no component, because one is not drawn again while PROGRESS is the same object. @param {{ title: string, progress: Progress }} job */
+const outcomeOf = ({ title, progress: { total, done, failures } }) => (
   <>
     {t('bulk_done', { action: t(title), n: number(done.length), of: number(total) })}{' '}
     {failures.length > 0 && <b class="t-down">{t('bulk_failed', { n: number(failures.length) })}</b>}
   </>
 );
 
-/** @param {{ chosen: Monitor[], deselect: (list: Monitor[]) => void }} props */
-export function Bulk({ chosen, deselect }) {
+/** @param {{ chosen: Monitor[], deselect: (list: Monitor[]) => void, clear: () => void }} props */
+export function Bulk({ chosen, deselect, clear }) {
   const [open, choose] = useState(/** @type {Operation | null} */ (null)),
     [job, show] = useState(/** @type {{ title: string, progress: Progress, running: boolean } | null} */ (null));
   const progress = job?.progress,
@@ -110,7 +110,7 @@ export function Bulk({ chosen, deselect }) {
   }
 
   function close() {
-    deselect(chosen);
+    clear();
     show(null);
   }
 
@@ -118,7 +118,7 @@ export function Bulk({ chosen, deselect }) {
   return (
     <section class="bulk" aria-label={t('bulk_title')}>
       <p role="status" aria-busy={job?.running}>
-        {job && <Outcome {...job} />}
+        {job && outcomeOf(job)}
       </p>
       {progress && progress.failures.length > 0 && (
         <ul class="plain">

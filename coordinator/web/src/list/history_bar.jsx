@@ -40,8 +40,9 @@ function placeOf({ currentTarget: svg, clientX }, n) {
 
 /** Opens the results of a bar with a problem, and those just before and after. @param {Monitor} m @param {string} state @param {number} from @param {number} ms */
 function openBar(m, state, from, ms) {
+  if (state !== 'down' && state !== 'degraded') return;
   const [begin, end] = [from - MARGIN_MS, from + ms + MARGIN_MS].map((at) => new Date(Math.min(at, present())).toISOString());
-  if (state === 'down' || state === 'degraded') go(`/monitors/${m.id}?from=${begin}&to=${end}#results`);
+  go(`/monitors/${m.id}?from=${begin}&to=${end}#results`);
 }
 
 /** The room of the checks that are still to come stays empty. @param {{ m: Monitor, figures: Figures }} props */

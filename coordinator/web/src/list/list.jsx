@@ -56,13 +56,14 @@ function useVisibleRows(body) {
   return { from: first.value, n: count.value || Math.ceil(innerHeight / SMALLEST_ROW) + 2 * SPARE };
 }
 
-/** @typedef {{ ids: Set<string>, set: (list: Monitor[], on: boolean) => void }} Selection */
+/** @typedef {{ ids: Set<string>, set: (list: Monitor[], on: boolean) => void, clear: () => void }} Selection */
 
 /** @returns {Selection} */
 function useSelection() {
   const [ids, setIds] = useState(/** @type {Set<string>} */ (new Set()));
   return {
     ids,
+    clear: () => setIds(new Set()),
     set: (list, on) =>
       setIds((old) => {
         const next = new Set(old);
@@ -208,7 +209,7 @@ function LazyBulk({ chosen, selection }) {
   const wanted = chosen.length > 0,
     { value, error } = useAnswer(async () => (wanted ? withAllWords(import('./bulk.jsx')) : null), [wanted]);
   if (error) return <p role="alert">{t('no_answer')}</p>;
-  return value && <value.Bulk chosen={chosen} deselect={(list) => selection.set(list, false)} />;
+  return value && <value.Bulk chosen={chosen} deselect={(list) => selection.set(list, false)} clear={selection.clear} />;
 }
 
 /** New monitors show their latest checks instead of their hours. @param {Map<string, Figures> | null} figures of the visible rows */
