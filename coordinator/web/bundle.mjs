@@ -10,6 +10,7 @@ export default Object.fromEntries(${JSON.stringify(Object.keys(words).join('|'))
 /** The first page needs none of these texts, so they are loaded with the other pages. @param {string} folder @param {string} language */
 export const laterWords = async (folder, language) => ({
   ...(await readWords(resolve(folder, 'editor'), language)),
+  ...(await readWords(resolve(folder, 'reports'), language)),
   ...(await readWords(resolve(folder, 'statuspages'), language)),
 });
 

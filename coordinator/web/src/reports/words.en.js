@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 export default {
-  report_monthly: 'Monthly report',
   report_period: '{from} to {to}, time zone {zone}.',
   report_zones: 'The month and the times are those of each organization’s time zone.',
   report_open: 'The month has not ended.',
@@ -26,9 +25,10 @@ export default {
   report_corrections: 'Corrections after sealing',
   report_sealed: 'Sealed',
   report_corrected: 'Corrected',
+  report_slo: 'SLO: {name}',
+  report_corrected_at: 'Corrected on',
+  report_subject: 'SLO or monitor',
   report_by: 'Created by',
-  slos: 'SLOs',
-  slo: 'SLO',
   slo_create: 'Create an SLO',
   slo_none: 'No SLO is defined. An SLO sets a target for availability, and alerts when its error budget is spent too fast.',
   slo_target: 'Target',
@@ -43,14 +43,14 @@ export default {
   slo_budget: 'Error budget',
   slo_left: '{left} of {whole} left',
   slo_exhausted: 'Exhausted',
-  exclusions: 'Excluded periods',
   exclusion_create: 'Exclude a period',
   exclusion_public: '{reason} (also on status pages)',
+  exclusion_in_report: 'The monthly report shows this reason.',
+  exclusion_read_by: 'The users of {name} can read this reason, and their monthly report shows it.',
   'l_exclusion.status_pages': 'Also remove from status pages',
   'h_exclusion.reason':
     'Why this period does not count toward availability. If the exclusion names an organization, its report shows this.',
   exclusion_none: 'No period is excluded. An excluded period counts neither as up nor as down in reports and SLOs.',
-  seals: 'Sealed months',
   seal_create: 'Seal a month',
   seal_none:
     'No month is sealed. Seal a month when you have sent its report: its figures then stay, and later exclusions appear as corrections.',
