@@ -10,7 +10,9 @@ from lab import Lab, check, equal, wait_for
 from needs import needs
 from test_clock import noon_of
 from test_dashboard import PICTURES, log_in, look
-from test_monthly_report import write_december
+from test_dashboard_words import visit
+from test_monthly_report import BEGIN, write_december
+from ui_history import DAY, DOWN, HOUR
 from ui_probes import create_slo
 
 V1 = "/api/v1"
@@ -23,7 +25,8 @@ def test_dashboard_monthly_report(lab: Lab) -> None:
     must = c.api.must
     must("POST", f"{V1}/organizations", {"name": "acme", "title": "ACME <b>Ltd.</b>", "time_zone": "Europe/Berlin"})
     must("POST", f"{V1}/monitors", {"name": "elsewhere", "heartbeat": "1d"})
-    write_december(c, {must("POST", f"{V1}/monitors", {"name": "shop", "organization": "acme", "heartbeat": "100d"})["id"]: []})
+    shop = must("POST", f"{V1}/monitors", {"name": "shop", "organization": "acme", "heartbeat": "100d"})["id"]
+    write_december(c, {shop: [(BEGIN + DAY, BEGIN + DAY + HOUR, DOWN)]})
     for name, event in (("backup", ""), ("checkout", "/fail")):
         monitor = must("POST", f"{V1}/monitors", {"name": name, "organization": "acme", "service": name, "heartbeat": "100d"})["id"]
         must("POST", f"{V1}/objectives", {"name": name, "organization": "acme", "services": [name], "target": "99.9%"})
@@ -40,7 +43,7 @@ def test_dashboard_monthly_report(lab: Lab) -> None:
     browser = Browser(lab)
     browser.debug("Emulation.setTimezoneOverride", timezoneId="Asia/Tokyo")
     log_in(lab, c, browser)
-    create_slo(browser, "everything", "50%", "ACME <b>Ltd.</b>")
+    create_slo(browser, "everything", "９９．５", "ACME <b>Ltd.</b>")
     look(browser, "slos")
     must("DELETE", f"{V1}/objectives/everything")
     browser.click("nav a[href='/reports']")
@@ -64,6 +67,7 @@ def test_dashboard_monthly_report(lab: Lab) -> None:
     paths = browser.run("return performance.getEntriesByType('resource').map((x) => new URL(x.name).pathname)")
     equal([x for x in paths if x.startswith((f"{V1}/reports", f"{V1}/monitors/", f"{V1}/alerts/"))], [f"{V1}/reports/monthly"], "the requests of a report")
 
+    must("POST", f"{V1}/objectives", {"name": "gold", "organization": "acme", "monitors": [shop], "target": "99.9%"})
     browser.click("nav a[href='/reports/seals']")
     press(browser, "Seal a month")
     fill(browser, "Month", "2026-12")
@@ -74,3 +78,15 @@ def test_dashboard_monthly_report(lab: Lab) -> None:
     press(browser, "Exclude a period")
     look(browser, "exclusion-form")
     equal(json.loads(lab.cli(c, "-o", "json", "report", "sealed").stdout)["items"][0]["organization"], "acme", "whose month is sealed")
+
+    visit(browser, f"/monitors/{shop}")
+    press(browser, "Exclude")
+    browser.wait_text("dialog", "The users of ACME <b>Ltd.</b> can read this reason")
+    fill(browser, "Reason", "a power cut")
+    look(browser, "exclude-for-customer")
+    press(browser, "Exclude", "dialog")
+    browser.wait_text("[aria-labelledby=past-outages]", "Excluded")
+    visit(browser, "/reports?month=2026-12&org=acme")
+    for name in ("SLO: gold", "shop"):
+        browser.wait_text("[aria-labelledby=corrections]", f"{name}\t99.865 %\t100.000 %\t15 January 2027\ta power cut")
+    look(browser, "report-corrections")

@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { send } from '../api.js';
 import { Form, useRefusal } from '../forms/form.jsx';
 import { t } from '../i18n.js';
+import { isNamed, organizationTitle } from '../organizations.js';
 import { Badge } from '../ui/badge.jsx';
 import { Button } from '../ui/button.jsx';
 import { Dialog, DialogActions } from '../ui/dialog.jsx';
@@ -19,6 +20,9 @@ function ExcludeDialog({ m, from, to, onClose, onDone }) {
   const [reason, setReason] = useState(''),
     [isPublic, setPublic] = useState(false),
     refusal = useRefusal();
+  const hint = isNamed(m.organization)
+    ? t('exclusion_read_by', { name: organizationTitle(m.organization ?? '') })
+    : t('exclusion_in_report');
   const submit = () =>
     send('POST', '/exclusions', { organization: m.organization, monitors: [m.id ?? ''], from, to, reason, status_pages: isPublic }).then(
       onDone,
@@ -29,7 +33,7 @@ function ExcludeDialog({ m, from, to, onClose, onDone }) {
         <p class="dialog-about">
           <bdi>{m.name}</bdi> · {minute(from)} – {minute(to)}
         </p>
-        <Field label={t('why')} hint={t('h_exclusion.reason')} required value={reason} write={setReason} error={refusal.say('reason')} />
+        <Field label={t('why')} hint={hint} required value={reason} write={setReason} error={refusal.say('reason')} />
         <Switch label={t('l_exclusion.status_pages')} checked={isPublic} onChange={setPublic} />
         <DialogActions onCancel={onClose}>
           <Button primary type="submit">

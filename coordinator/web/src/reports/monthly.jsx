@@ -167,20 +167,25 @@ const Outages = ({ report }) => (
   </Panel>
 );
 
-/** @param {{ report: Report }} props */
+/** Each correction has a row for each SLO and monitor that it affects. @param {{ report: Report }} props */
 function Corrections({ report }) {
-  const corrected = report.monitors.filter((a) => a.seal?.corrected);
-  return corrected.length === 0 ? null : (
+  const subjects = [
+    ...report.objectives.map((a) => ({ a, name: t('report_slo', { name: nameIn(report, { ...a, name: a.title ?? a.name }) ?? '' }) })),
+    ...report.monitors.map((a) => ({ a, name: nameIn(report, a) })),
+  ];
+  const rows = subjects.flatMap(({ a, name }, i) => a.seal?.corrections.map((c) => ({ a, name, c, id: `${i} ${c.exclusion}` })) ?? []);
+  return rows.length === 0 ? null : (
     <Panel id="corrections" title={t('report_corrections')} flush>
       <Table
-        items={corrected}
-        heads={['monitor', 'report_sealed', 'report_corrected', 'why']}
-        id={(a) => `${a.monitor_id}`}
-        row={(a) => [
-          nameIn(report, a),
+        items={rows}
+        heads={['report_subject', 'report_sealed', 'report_corrected', 'report_corrected_at', 'why']}
+        id={(row) => row.id}
+        row={({ a, name, c }) => [
+          name,
           percent(a.available),
           percent(a.seal?.corrected?.available),
-          a.seal?.corrections.flatMap((c) => (!c.internal && c.reason) || []).join('; ') || '–',
+          inZone(c.at, a.time_zone, { dateStyle: 'long' }),
+          (!c.internal && c.reason) || '–',
         ]}
       />
     </Panel>
