@@ -15,6 +15,11 @@ CHOOSE_NOISE = """const canvas = Object.assign(document.createElement('canvas'),
     canvas.toBlob((blob) => { for (const input of document.querySelectorAll('input[type=file]')) { const files = new DataTransfer();
         files.items.add(new File([blob], 'logo.png', { type: blob.type })); input.files = files.files; input.dispatchEvent(new Event('change')) } })"""
 
+CHOOSE_MISNAMED = """const canvas = Object.assign(document.createElement('canvas'), { width: 16, height: 16 });
+    canvas.getContext('2d').fillRect(0, 0, 8, 8);
+    canvas.toBlob((png) => { const input = document.querySelectorAll('input[type=file]')[2], files = new DataTransfer();
+        files.items.add(new File([png], 'icon.jpg', { type: 'image/jpeg' })); input.files = files.files; input.dispatchEvent(new Event('change')) })"""
+
 
 def choose_in_row(browser: Browser, name: str, words: str) -> None:
     browser.click(f"button[aria-label='Move or remove {name}']")
@@ -54,6 +59,8 @@ def test_dashboard_status_page_editor(lab: Lab) -> None:
     fill(browser, "Link URL", "https://acme.example/privacy")
     browser.run(CHOOSE_NOISE)
     browser.wait_run("the three images", "return document.querySelectorAll('.sp-image img').length === 3")
+    browser.run(CHOOSE_MISNAMED)
+    browser.wait_run("the small icon", "return document.querySelectorAll('.sp-image img')[2].naturalWidth === 16")
     browser.wait_run("the preview", f"return {FRAME}?.querySelector('h4')?.textContent === 'Shop <b>' && {FRAME}.querySelector('.logo')?.offsetHeight === 36")
     fill(browser, "Dark mode", "true")
     browser.wait_run("the dark preview", f"return {FRAME}.defaultView.matchMedia('(prefers-color-scheme: dark)').matches")
@@ -71,4 +78,9 @@ def test_dashboard_status_page_editor(lab: Lab) -> None:
           [["Payments", None, ["Payments"], None, True], ["Shop <b>", "Store", None, ["shop"], None]], "the components")
     equal([page[key] for key in ("title", "color", "links", "language", "time_zone", "embed_origins")],
           ["ACME", "#0b5fff", [{"text": "Privacy", "url": "https://acme.example/privacy"}], "ja", "Asia/Tokyo", ["https://app.acme.example"]], "the settings")
-    check(all(page[key].startswith("data:image/webp;base64,") for key in ("logo", "dark_logo", "icon")), "the images")
+    equal([page[key].partition(";")[0] for key in ("logo", "dark_logo", "icon")], ["data:image/webp", "data:image/webp", "data:image/png"], "the images")
+    coordinator.api.must("POST", "/api/v1/organizations", {"name": "nordwind", "title": "Nordwind GmbH"})
+    coordinator.api.must("PUT", "/api/v1/status-pages/nw", {"organization": "nordwind", "title": "Ferries", "components": [{"name": "All", "services": ["x"]}]})
+    browser.open(browser.run("return location.href"))
+    browser.wait_text("main tbody", "Ferries\tNordwind GmbH")
+    look(browser, "status-page-list")

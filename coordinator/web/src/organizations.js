@@ -36,6 +36,9 @@ export const severalOrganizations = computed(() => {
   return [...organizations.value.keys()].some((name) => name !== 'default') || monitors.value.some((m) => m.organization !== 'default');
 });
 
+/** A column for the organization, unless there is only one. @template T @param {T} cell */
+export const ifSeveral = (cell) => (severalOrganizations.value ? [cell] : []);
+
 /** Whether pages name the organization NAME. They always name a former one. @param {string | null | undefined} name */
 export const isNamed = (name) => Boolean(name) && (severalOrganizations.value || name !== ownOrganization.value);
 

@@ -3,11 +3,8 @@
 import { ObjectPage } from '../forms/object_page.jsx';
 import { NEW_SELECTOR, SELECTOR_FIELDS, owner, selectorWords } from '../forms/selector.jsx';
 import { duration, moment, monthName, t } from '../i18n.js';
-import { organizationTitles, ownOrganization, severalOrganizations } from '../organizations.js';
+import { ifSeveral, organizationTitles, ownOrganization } from '../organizations.js';
 import { percent } from './format.js';
-
-/** A column for the organization, unless there is only one. @template T @param {T} cell */
-const ifSeveral = (cell) => (severalOrganizations.value ? [cell] : []);
 
 /** @param {{ budget: { seconds: number, left_seconds: number, left: number } }} props */
 const Budget = ({ budget }) => (

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
-// Turns an image file into the data URL of a logo or an icon. A file that is too large is scaled down.
+// Turns an image file into the data URL of a logo or an icon. A file that is too large, or of another type, is drawn anew.
 import { Image, Trash2, Upload } from 'lucide';
 import { useRef, useState } from 'preact/hooks';
 import { t } from '../i18n.js';
 import { Button } from '../ui/button.jsx';
 import { Field } from '../ui/field.jsx';
 import { Icon } from '../ui/icon.jsx';
+import { imageType } from './image_type.js';
 /** @import { ControlProps } from '../forms/types' */
 
 const MAX_BYTES = 32768;
@@ -16,10 +17,9 @@ const WIDTH = 360,
 /** Rejects if FILE is no raster image. @param {File} file @returns {Promise<string>} */
 async function toDataUrl(file) {
   const image = await createImageBitmap(file);
-  if (file.size <= MAX_BYTES) {
-    const bytes = new Uint8Array(await file.arrayBuffer());
-    return `data:${file.type};base64,${btoa(String.fromCharCode(...bytes))}`;
-  }
+  const bytes = file.size <= MAX_BYTES ? String.fromCharCode(...new Uint8Array(await file.arrayBuffer())) : '',
+    type = imageType(bytes);
+  if (type) return `data:${type};base64,${btoa(bytes)}`;
   const scale = Math.min(1, WIDTH / image.width, HEIGHT / image.height),
     canvas = document.createElement('canvas');
   canvas.width = Math.ceil(image.width * scale);

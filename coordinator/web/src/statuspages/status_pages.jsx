@@ -5,7 +5,7 @@ import { InheritedZone } from '../forms/inherited_zone.jsx';
 import { ObjectPage } from '../forms/object_page.jsx';
 import { owner } from '../forms/selector.jsx';
 import { t } from '../i18n.js';
-import { ownOrganization } from '../organizations.js';
+import { ifSeveral, organizationTitle, ownOrganization } from '../organizations.js';
 import { place, where } from '../place.js';
 import { Button } from '../ui/button.jsx';
 import { Badges } from './badges.jsx';
@@ -45,9 +45,12 @@ const KIND = {
     icon: (props) => <ImageInput {...props} />,
     time_zone: (props) => <InheritedZone {...props} />,
   },
-  heads: ['l_name', 'shows', 'incidents', 'l_url'],
+  get heads() {
+    return ['l_title', ...ifSeveral('organization'), 'shows', 'incidents', 'l_url'];
+  },
   row: (/** @type {Page} */ p) => [
-    p.name,
+    p.title ?? p.name,
+    ...ifSeveral(organizationTitle(p.organization ?? 'default')),
     p.components.map((c) => c.name).join(', '),
     (p.notices ?? [])
       .filter((n) => !n.ended_at)
