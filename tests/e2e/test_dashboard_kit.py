@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The components that all pages share, used by keyboard on real pages."""
-from browser import Browser, choose, fill, navigate, press, value_of
+from browser import Browser, choose, fill, navigate, pick, press, value_of
 from lab import Coordinator, Lab, check, equal, wait_for
 from needs import needs
 from test_dashboard import log_in, speak
@@ -102,6 +102,17 @@ def use_controls(c: Coordinator, browser: Browser) -> None:
         press(browser, "Save")
         browser.wait_text("tbody", "patches")
         equal(c.api.must("GET", f"{V1}/maintenances/{window}")["to"][11:16], end, f"the end for {typed!r}")
+
+    c.api.must("PUT", f"{V1}/secrets/hook", {"value": "http://127.0.0.1:9/"})
+    c.api.must("PUT", f"{V1}/receivers/default", {"channels": [{"name": "hook", "webhook": {"secret": "hook"}}]})
+    visit(browser, "/settings/on-call?list=rotas")
+    fill(browser, "Name", "week")
+    pick(browser, "Members, in the order of their turns", "hook")
+    fill(browser, "Handover time", "3:00")
+    press(browser, "Save")
+    browser.wait_text(".schedule", "is on call")
+    equal(c.api.must("GET", f"{V1}/rotas/week")["at"], "03:00", "a time of day without its leading zero")
+    visit(browser, "/settings/maintenance")
 
 
 def log_in_elsewhere(lab: Lab, c: Coordinator, browser: Browser) -> None:

@@ -52,3 +52,20 @@ deepEqual(
   ['São Paulo', '椿電機', '第1当番'].map((text) => identifierOf(text, {})),
   ['sao-paulo', '', ''],
 );
+
+Object.assign(globalThis, { location: new URL('http://localhost/?lang=en') });
+const { TIME_OF_DAY, fromText } = await load('forms/schemas.js');
+const time = { type: 'string', format: TIME_OF_DAY },
+  percent = { type: ['string', 'number'], pattern: '%$' };
+for (const [schema, typed, value] of [
+  [time, '3:00', '03:00'],
+  [time, '１８：３０', '18:30'],
+  [time, '3:0', '3:0'],
+  [percent, '９９．５', 99.5],
+  [percent, '９９．５％', '99.5%'],
+  [{ type: 'integer' }, '５', 5],
+  [{ oneOf: [{ type: 'integer' }, { type: 'array' }] }, '２００，３０１', [200, 301]],
+  [{ type: 'string' }, '９ 3:00', '９ 3:00'],
+  [{ type: ['string', 'number', 'boolean'] }, '１２３', '１２３'],
+])
+  deepEqual(fromText(schema, typed), value, typed);

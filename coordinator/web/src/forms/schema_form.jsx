@@ -10,7 +10,19 @@ import { CHANNEL_TYPES, PAGER, PUSHOVER } from './channel_types.js';
 import { Control, Group, Pairs } from './controls.jsx';
 import { describe } from './help.js';
 import { NameField } from './name_field.jsx';
-import { exists, formOf, hasRedacted, isCredential, isObject, memberIn, textAt, useSchemas, withForm, withValue } from './schemas.js';
+import {
+  TIME_OF_DAY,
+  exists,
+  formOf,
+  hasRedacted,
+  isCredential,
+  isObject,
+  memberIn,
+  textAt,
+  useSchemas,
+  withForm,
+  withValue,
+} from './schemas.js';
 import { CRITERION_HELP, Matches, NEW_SELECTOR, isSelector } from './selector.jsx';
 import { browserZone } from './time_zones.js';
 /** @import { ComponentChildren } from 'preact' */
@@ -71,7 +83,9 @@ function memberOf(c, parent, key) {
   const empty = parent.schema['x-forms']?.[key] ? '' : undefined;
   const write = (/** @type {unknown} */ value) =>
     parent.write(withZone(parent, withValue(parent.value, [key], value ?? empty), c.organization));
-  return { schema, name, write, value: memberIn(parent.value, key), path: join(parent.path, key) };
+  // Schedules of all kinds have a time of day `at` beside their zone.
+  const described = key === 'at' && parent.schema.properties?.zone ? { ...schema, format: TIME_OF_DAY } : schema;
+  return { schema: described, name, write, value: memberIn(parent.value, key), path: join(parent.path, key) };
 }
 
 /** @param {Context} c @param {Node} node */

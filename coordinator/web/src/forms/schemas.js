@@ -96,8 +96,23 @@ export function toText(schema, value) {
   return Number.isNaN(+at) ? '' : new Date(+at - at.getTimezoneOffset() * 60000).toISOString().slice(0, 16);
 }
 
-/** The value that TEXT means. A text that does not fit stays a text, so that the coordinator reports it. @param {Schema} schema @param {string} text @returns {unknown} */
-export function fromText(schema, text) {
+/** The format of a time such as 09:00. That of JSON Schema, `time`, has seconds and a zone. */
+export const TIME_OF_DAY = 'time-of-day';
+
+/** Whether SCHEMA takes any text, which then has to stay as it was typed. @param {Schema} schema @returns {boolean} */
+const acceptsAnyText = (schema) =>
+  schema.oneOf ? schema.oneOf.some(acceptsAnyText) : accepts(schema, 'string') && !schema.pattern && !schema.enum;
+
+/** TEXT as the API spells numbers and times. A Japanese keyboard types full-width digits. @param {Schema} schema @param {string} text */
+function respelled(schema, text) {
+  const plain = text.normalize('NFKC').trim();
+  if (schema.format === TIME_OF_DAY) return plain.replace(/^\d:\d\d$/, '0$&');
+  return (accepts(schema, 'number') || accepts(schema, 'integer')) && !acceptsAnyText(schema) ? plain : text;
+}
+
+/** The value that TYPED means. A text that does not fit stays a text, so that the coordinator reports it. @param {Schema} schema @param {string} typed @returns {unknown} */
+export function fromText(schema, typed) {
+  const text = respelled(schema, typed);
   if (text === '') return undefined;
   if (schema.format === 'date-time') return new Date(text).toISOString();
   if (schema.type === 'string') return text;
