@@ -10,9 +10,10 @@ from urllib.parse import parse_qs, urlencode, urlsplit
 from browser import fill, press
 from lab import BUILD, Lab, equal, wait_for, write
 from needs import needs
+from test_dashboard import look
 from test_dashboard_editor import start
 from test_follow import FOLLOW, add, meaning
-from ui_editor import labels, visit
+from ui_editor import add_option, labels, visit
 
 STATED = "id=stated; other=1"
 BOTH = "id=site; other=1"
@@ -69,11 +70,20 @@ def test_editor_keeps_cookies(lab: Lab) -> None:
     """Another number of redirects leaves cookies on, and the form shows that. They end with the redirects."""
     c, browser = start(lab)
     add(c, fewer=FOLLOW, none=FOLLOW)
-    for name, typed, wanted in ("fewer", ["", "5"], (5, True)), ("none", ["2", ""], (0, False)):
+    switch, limit = "Follow redirects", "Follow redirects: at most"
+    for name, typed, wanted in ("fewer", [(limit, "5")], (5, True)), ("none", [(limit, "2"), (switch, "false")], (0, False)):
         visit(browser, f"/monitors/{c.api.must('GET', '/api/v1/monitors/' + name)['id']}/edit")
-        for text in typed:
-            fill(browser, "Follow redirects", text)
+        for label, text in typed:
+            fill(browser, label, text)
         wait_for(lambda: "Cookies" in labels(browser), "the option")
         press(browser, "Save")
         wait_for(lambda: meaning(c)[name] != (20, True), "the change")
         equal(meaning(c)[name], wanted, name)
+    visit(browser, "/")
+    browser.wait_text(".monitors", "none")
+    visit(browser, "/monitors/none/edit")
+    add_option(browser, switch)
+    fill(browser, switch, "true")
+    look(browser, "editor-follow")
+    press(browser, "Save")
+    wait_for(lambda: meaning(c)["none"] == (20, True), "the redirects of the added option")

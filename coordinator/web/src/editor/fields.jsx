@@ -188,7 +188,6 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, s
       </>
     ),
     [ADDRESSES]: (props) => <Addresses {...props} count={offers.addresses ?? 0} />,
-    [FOLLOW]: (props) => <Control {...props} value={props.value === true ? 20 : props.value} />,
     [COOKIES]: (props) => <Control {...props} schema={{ ...props.schema, default: cookiesByDefault ?? impliesCookies(value) }} />,
   };
   /** @param {string} path */

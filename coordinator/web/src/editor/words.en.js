@@ -128,7 +128,7 @@ export default {
   'h_registration.monitor.interval': 'Time between two checks of one probe, from 1h to 1d.',
   'h_monitor.timeout': 'For the whole check, from 100ms to 1m.',
   'h_monitor.regions': 'The regions that run the check.',
-  'h_monitor.expect.follow': 'The maximum number of redirects. Without it, none is followed.',
+  'h_monitor.expect.follow': 'Checks the page at which the redirects end.',
   'h_monitor.memo': 'Shown with alerts as the runbook.',
   'h_monitor.target': 'A URL, such as https://shop.example.com/.',
   'h_ping.monitor.target': 'A host name or IP address.',

@@ -129,7 +129,7 @@ export default {
   'h_registration.monitor.interval': '1 つのプローブがチェックする間隔（1h〜1d）。',
   'h_monitor.timeout': 'チェック全体のタイムアウト（100ms〜1m）。',
   'h_monitor.regions': 'チェックを実行するリージョン。',
-  'h_monitor.expect.follow': '追跡するリダイレクトの最大回数。空欄の場合は追跡しません。',
+  'h_monitor.expect.follow': 'リダイレクトをたどり、最後のページをチェックします。',
   'h_monitor.memo': 'アラートにランブックとして表示されます。',
   'h_monitor.target': 'URL（例：https://shop.example.com/）。',
   'h_ping.monitor.target': 'ホスト名または IP アドレス。',

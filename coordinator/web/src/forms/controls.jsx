@@ -13,7 +13,7 @@ import { Switch } from '../ui/switch.jsx';
 import { Picker } from './picker.jsx';
 import { Reference } from './reference.jsx';
 import { findChoices } from './references.js';
-import { REDACTED, fromText, isCredential, isDuration, isGeneratedSecret, textAt, toText } from './schemas.js';
+import { REDACTED, accepts, fromText, isCredential, isDuration, isGeneratedSecret, textAt, toText } from './schemas.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { ControlProps, Option, Schema } from './types' */
 
@@ -158,12 +158,38 @@ function Input(props) {
   return <TextInput {...props} />;
 }
 
+/** A switch whose value may also be a number, which limits what it turns on. @param {ControlProps} props */
+function LimitedSwitch(props) {
+  const { schema, value, write, label, error } = props,
+    isOn = Boolean(value ?? schema.default);
+  return (
+    <>
+      <Field {...props} error={isOn ? undefined : error}>
+        {(attributes) => <Toggle {...props} schema={{ default: Boolean(schema.default) }} attributes={attributes} />}
+      </Field>
+      {isOn && (
+        <Control
+          schema={{ type: 'integer', default: value === undefined ? schema.default : undefined }}
+          label={t('form_limit', { name: label })}
+          hint={t('form_limit_hint')}
+          value={typeof value === 'boolean' ? undefined : value}
+          write={(limit) => write(limit ?? true)}
+          error={error}
+        />
+      )}
+    </>
+  );
+}
+
 /**
  * Any value that is not an object or a list of objects. A hand-written form gets a picker with a schema such as
  * { type: 'array', 'x-refers-to': 'monitor' }.
  * @param {ControlProps} props
  */
-export const Control = (props) => <Field {...props}>{(attributes) => <Input {...props} attributes={attributes} />}</Field>;
+export function Control(props) {
+  if (props.schema.oneOf && accepts(props.schema, 'boolean') && accepts(props.schema, 'integer')) return <LimitedSwitch {...props} />;
+  return <Field {...props}>{(attributes) => <Input {...props} attributes={attributes} />}</Field>;
+}
 
 /** A picker for OPTIONS that the caller has. @param {Omit<ControlProps, 'schema'> & { options: Option[], multiple?: boolean, placeholder?: string }} props */
 export const Choice = (props) => <Field {...props}>{(attributes) => <Picker {...props} attributes={attributes} />}</Field>;

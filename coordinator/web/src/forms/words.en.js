@@ -19,6 +19,8 @@ export default {
   form_row: 'row {n}',
   form_default: 'Default ({value})',
   form_none: 'None',
+  form_limit_hint: 'Leave it empty for the usual limit.',
+  form_limit: '{name}: at most',
   form_stored: 'Stored and hidden; type to replace it',
   form_generated: 'The stored value',
   form_typed: 'Enter a value',

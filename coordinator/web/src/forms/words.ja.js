@@ -18,6 +18,8 @@ export default {
   form_row: '{n} 行目',
   form_default: 'デフォルト（{value}）',
   form_none: 'なし',
+  form_limit_hint: '空欄の場合は通常の上限になります。',
+  form_limit: '{name}：上限',
   form_stored: '保存済み（非表示）。入力すると置き換えます',
   form_generated: '保存済みの値',
   form_typed: '直接入力',
