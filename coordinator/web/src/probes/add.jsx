@@ -12,6 +12,7 @@ import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
 import { Field } from '../ui/field.jsx';
 import { Panel } from '../ui/panel.jsx';
+import { Reason } from './reason.jsx';
 
 /** @typedef {import('../types').Probe} Credentials */
 
@@ -21,9 +22,9 @@ const HEARD_EXACT_MS = 100;
 
 /** A coordinator without a door has no join strings, only tokens. @param {{ probe: Credentials }} props */
 export function Joining({ probe: { name, token, join, heard_at: before } }) {
-  const { standing, heard_at } = useAnswer(() => get(`/probes/${encodeURIComponent(name)}`), [name, token], POLL_MS).value ?? {};
+  const p = useAnswer(() => get(`/probes/${encodeURIComponent(name)}`), [name, token], POLL_MS).value;
   // A probe keeps its standing for a while after a new token has disconnected it.
-  if (standing === 'voting' && heard_at && Date.parse(heard_at) - Date.parse(before ?? '1970') > HEARD_EXACT_MS)
+  if (p?.standing === 'voting' && p.heard_at && Date.parse(p.heard_at) - Date.parse(before ?? '1970') > HEARD_EXACT_MS)
     return (
       <Callout tone="up" role="status">
         {t('probe_votes', { name })}
@@ -33,7 +34,7 @@ export function Joining({ probe: { name, token, join, heard_at: before } }) {
     <div class="joining">
       <p>{t(join ? 'probe_paste' : 'probe_token', { name })}</p>
       <Copy text={join ? `echo '${join}' | sudo quorate-probe join` : (token ?? '')} />
-      <p role="status">{standing === 'excluded' ? t('r_excluded') : t('probe_waiting', { name })}</p>
+      <p role="status">{p?.standing === 'excluded' ? <Reason p={p} /> : t('probe_waiting', { name })}</p>
     </div>
   );
 }

@@ -16,7 +16,8 @@ import { Loading } from '../ui/loading.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { Joining } from './add.jsx';
-import { Reason, Standing } from './probes.jsx';
+import { Standing } from './probes.jsx';
+import { Reason } from './reason.jsx';
 
 /** @param {{ name: string }} props */
 export function ProbePage({ name }) {

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 // The list of probes. Those that do not vote come first, each with the reason.
 import { may, session } from '../api.js';
-import { clock, t } from '../i18n.js';
+import { t } from '../i18n.js';
 import { Age, title } from '../marks.jsx';
 import { Table } from '../ui/parts.jsx';
 import { probes, ready } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { AddProbe } from './add.jsx';
+import { Reason } from './reason.jsx';
 /** @import { Probe } from '../types' */
 
 /** @type {Record<string, string>} */
@@ -21,21 +22,12 @@ const SIGN = {
   quarantined: 'degraded',
   excluded: 'down',
 };
-/** The standings whose cause is on the probe's own host. */
-const LOCAL = ['lost', 'never-seen', 'excluded'];
 
 /** A customer does not operate the shared probes, and knows them by their regions, as in alerts. @param {Probe} p */
 export const isOwn = (p) => session.value?.organizations === null || Boolean(p.organization);
 
 /** @param {{ p: Probe }} props */
 export const Standing = ({ p }) => <Badge state={SIGN[p.standing] ?? 'undetermined'}>{t(p.standing)}</Badge>;
-
-/** @param {{ p: Probe }} props */
-export const Reason = ({ p }) => (
-  <>
-    {t(`r_${p.standing}`, { at: p.heard_at ? clock(p.heard_at) : '–' })} {LOCAL.includes(p.standing) && <code>quorate-probe doctor</code>}
-  </>
-);
 
 /** @param {Probe} p */
 const row = (p) => [
