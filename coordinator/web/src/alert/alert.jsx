@@ -7,8 +7,9 @@ import { get, may, send } from '../api.js';
 import { lang, t } from '../i18n.js';
 import { Actions } from '../monitor/actions.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
-import { alerts, monitors } from '../store.js';
+import { alerts, monitors, ready } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
+import { Callout } from '../ui/callout.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Budget } from './budget.jsx';
@@ -26,10 +27,10 @@ async function load(id) {
   return { a, offers: offers.items };
 }
 
-/** @param {{ a: Document }} props */
-function Title({ a }) {
+/** @param {{ a: Document, isRemoved: boolean }} props */
+function Title({ a, isRemoved }) {
   const name = <bdi>{a.monitor?.name ?? a.probe?.name ?? a.objective?.title ?? a.objective?.name}</bdi>;
-  return a.monitor ? <a href={`/monitors/${a.monitor.id}`}>{name}</a> : name;
+  return a.monitor && !isRemoved ? <a href={`/monitors/${a.monitor.id}`}>{name}</a> : name;
 }
 
 /** @param {{ id: string }} props */
@@ -37,7 +38,9 @@ function Page({ id }) {
   const { value, replace, error } = useLive(() => load(id), [alerts.value, lang.value]);
   const [comment, setComment] = useState('');
   const monitor = value?.a.monitor,
-    isLive = !value?.a.closed_at && monitors.value.some((m) => m.id === monitor?.id);
+    exists = monitors.value.some((m) => m.id === monitor?.id),
+    isRemoved = Boolean(monitor) && ready.value && !exists,
+    isLive = !value?.a.closed_at && exists;
   const live = useLive(async () => (isLive ? get(`/monitors/${monitor?.id}/explain`) : null), [isLive]);
   useSeats(value?.a.quorum?.seats);
   if (!value)
@@ -59,7 +62,7 @@ function Page({ id }) {
   return (
     <div class="monitor">
       <PageHeader
-        title={<Title a={a} />}
+        title={<Title {...{ a, isRemoved }} />}
         badge={
           <Badge large state={a.closed_at ? undefined : signOf(a)}>
             {a.closed_at ? t('closed') : badgeOf(a)}
@@ -82,9 +85,10 @@ function Page({ id }) {
         />
       </PageHeader>
       <div class="stack">
+        {isRemoved && <Callout>{t('monitor_removed')}</Callout>}
         <AlertSummary a={a} votes={live.value?.votes} regions={live.value?.regions} memo={monitor?.memo} />
         {!may('responder') && !a.closed_at && <p class="quiet">{t('read_only')}</p>}
-        {monitor && monitor.type !== 'heartbeat' && <Graph monitor={monitor} start={a.started_at ?? a.opened_at} />}
+        {monitor && exists && monitor.type !== 'heartbeat' && <Graph monitor={monitor} start={a.started_at ?? a.opened_at} />}
         <div class="panel-row alert-details">
           {a.objective && <Budget id={a.objective.id} />}
           <Timeline

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 // One monitor: first its regions, what is wrong and what to do about it, then its history, its recent checks, and the details.
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { AlertSummary } from '../alert/summary.jsx';
 import { useLive } from '../answer.js';
 import { get, present } from '../api.js';
@@ -21,9 +22,11 @@ import { Panel } from '../ui/panel.jsx';
 import { Actions } from './actions.jsx';
 import { Details } from './details.jsx';
 import { Regions } from './regions.jsx';
+import { MissingMonitor } from './removed.jsx';
 import { Dispute, Silences, StateSummary, Waking, Weaknesses, isTroubled } from './state.jsx';
 import { useSeats } from '../one_seat/one_seat.js';
 /** @import { Alert } from '../types' */
+/** @import { Missing } from './removed.jsx' */
 
 /** An outage leads, then the other critical alerts. @param {Alert} a */
 const rank = (a) => (a.kind === 'down' ? 0 : a.severity === 'critical' ? 1 : 2);
@@ -50,13 +53,19 @@ async function loadResults(id) {
   return { items, at: present() };
 }
 
-/** @param {{ id: string }} props */
-function Page({ id }) {
+/** @param {{ id: string, onMissing: (missing: Missing) => void }} props */
+function Page({ id, onMissing }) {
   const head = monitors.value.find((x) => x.id === id || x.name === id);
-  const { value, replace, error } = useLive(() => load(id), [lang.value, head?.label]),
-    recent = useLive(() => loadResults(id), [lang.value, head?.label]);
+  // The address may have a name. The id outlasts a rename, which would otherwise look like a removal.
+  const last = useRef({ id, name: /** @type {string | undefined} */ (undefined) });
+  const { value, replace, refused, error } = useLive(() => load(last.current.id), [lang.value, head?.label]),
+    recent = useLive(() => loadResults(last.current.id), [lang.value, head?.label]);
   useSeats(value?.e.rule?.seats);
-  if (!value && error) return <PageHeader title={t('not_found')} description={error} />;
+  if (value) last.current = value.m;
+  useEffect(() => {
+    if (refused?.isMissing) onMissing({ id: last.current.id, name: last.current.name, error });
+  }, [refused]);
+  if (!value && error && !refused?.isMissing) return <PageHeader title={t('not_found')} description={error} />;
   if (!value)
     return (
       <>
@@ -87,7 +96,7 @@ function Page({ id }) {
             : { href: '/', text: t('overview') }
         }
       >
-        <Actions offers={offers} monitor={m} alert={alerts[0]} urgent={urgent} onChange={() => load(id).then(replace, () => {})} />
+        <Actions offers={offers} monitor={m} alert={alerts[0]} urgent={urgent} onChange={() => load(m.id).then(replace, () => {})} />
       </PageHeader>
       <div class="stack">
         {!isAlertFirst && tiles}
@@ -116,5 +125,11 @@ function Page({ id }) {
   );
 }
 
+/** The page of a missing monitor is taken away, which ends its requests. @param {{ id: string }} props */
+function PageOrMissing({ id }) {
+  const [missing, setMissing] = useState(/** @type {Missing | null} */ (null));
+  return missing ? <MissingMonitor {...missing} /> : <Page id={id} onMissing={setMissing} />;
+}
+
 /** The key keeps the responses about one monitor off the page of the next. @param {{ id: string }} props */
-export const Monitor = ({ id }) => <Page key={id} id={id} />;
+export const Monitor = ({ id }) => <PageOrMissing key={id} id={id} />;

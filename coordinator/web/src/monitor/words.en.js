@@ -13,6 +13,7 @@ export default {
   monitor_availability: 'Availability, {range}',
   monitor_job: 'Job',
   monitor_no_results: 'No results yet.',
+  monitor_removed: 'This monitor was removed, or moved to another organization.',
   monitor_silent: 'The route “{name}” keeps its alerts from your people and channels.',
   monitor_recipients: 'Notified in an outage',
   monitor_response_time: 'Response time',

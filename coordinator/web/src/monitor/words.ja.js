@@ -13,6 +13,7 @@ export default {
   monitor_availability: '稼働率（{range}）',
   monitor_job: 'ジョブ',
   monitor_no_results: '結果はまだありません。',
+  monitor_removed: 'このモニターは削除されたか、別の組織に移動されました。',
   monitor_silent: 'ルート「{name}」により、この組織の担当者とチャネルには通知されません。',
   monitor_recipients: '障害時の通知先',
   monitor_response_time: '応答時間',
