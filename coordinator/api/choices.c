@@ -6,6 +6,7 @@
 #include "coordinator/registry/receivers/receivers.h"
 #include "coordinator/registry/names/referrers.h"
 #include "coordinator/statuspages/statuspages.h"
+#include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -24,7 +25,7 @@ static void propose_email_channels(struct choices *c, const struct choice_query 
 	const json_t *channel;
 	size_t i;
 
-	choices_offer(c, &(struct choice){CHOICE_CHANNEL, EMAIL_SENDER, .text = "Mail server"});
+	choices_offer(c, &(struct choice){CHOICE_CHANNEL, EMAIL_SENDER, .text = tr("Mail server")});
 	for (i = 0; i < coordinator->conf.channels.n; i++)
 		choices_offer(c,
 			&(struct choice){CHOICE_CHANNEL, conf[i].name, .note = "coordinator.yml"});

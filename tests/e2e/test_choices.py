@@ -239,6 +239,8 @@ def test_choices_search(lab: Lab) -> None:
     equal(texts("recipient"), ["Anna Weber", "weekly", "everybody", "other", "team", "chat", "mail", "Anna Weber (Email)", "weekly (Email)"], "recipients")
     japanese = c.api.must("GET", f"{V1}/choices/member?search=anna.email", headers={"Accept-Language": "ja"})["items"]
     equal(japanese, [{"value": "default-anna.email", "text": "Anna Weber（メール）", "type": "way", "note": "担当者"}], "a choice in Japanese")
+    servers = c.api.must("GET", f"{V1}/choices/email_channel?search=sender", headers={"Accept-Language": "ja"})["items"]
+    equal([x["text"] for x in servers], ["メールサーバー"], "the mail server in Japanese")
 
     editor, viewer = (Api(c.port, c.api.must("POST", f"{V1}/keys", {"name": role, "role": role, "organization": "acme"})["secret"])
                       for role in ("editor", "viewer"))
