@@ -122,6 +122,7 @@ def test_dashboard_bulk(lab: Lab) -> None:
 
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
+    browser.wait_text(".first-steps", "probe")  # they arrive later, and move the list
     select(browser, "a", "b")
     act(browser, "Pause", {"Duration": "90m"}, "2 of 2")  # as for one monitor: any duration, and no reason
     equal(having("state", "paused"), ["a", "b"], "what is paused")
@@ -182,9 +183,11 @@ def test_dashboard_bulk(lab: Lab) -> None:
     browser.type("#search", "tier=gold")
     wait_order(browser, "a", "b")
     browser.run(HOLD_SECOND_REMOVAL)
-    act(browser, "Remove", {}, "1 of 2")
-    browser.wait_run("the second removal", "window.release?.(); return window.release")
-    browser.wait_text(".bulk", "2 of 2")
+    press(browser, "Remove", ".bulk")
+    browser.click(".bulk button.main")
+    browser.wait_text(".bulk [aria-busy=true]", "1 of 2")
+    browser.wait_run("the second removal", "window.release?.(); return Boolean(window.release)")
+    browser.wait_text(".bulk [aria-busy=false]", "2 of 2")
     equal(sorted(m["name"] for m in coordinator.api.items(f"{V1}/monitors")), ["domain", "filed", "other"], "what the filter has hidden")
 
     # In the order of the list, each parent comes before its dependent. The dependent of p9 is not selected.
