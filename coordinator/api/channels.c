@@ -8,6 +8,7 @@
 #include "coordinator/registry/receivers/customer_guard.h"
 #include "coordinator/registry/receivers/receivers_people.h"
 #include "proto/base/clock.h"
+#include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -181,6 +182,8 @@ static void list_channel(void *arg, const struct channel_facts *facts)
 
 	if (facts->title)
 		json_set_text(out, "title", facts->title);
+	if (facts->warning)
+		json_set_text(out, "warning", tr(facts->warning));
 	if (recipients)
 		json_object_set_new(out, "recipients", recipients);
 	json_array_append_new(l->items, out);

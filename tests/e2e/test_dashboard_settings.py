@@ -6,7 +6,7 @@ from browser import Browser, choose, confirm, fill, open_details, pick, press, r
 from lab import Lab, check, equal, free_port, wait_for
 from needs import needs
 from peers import Receiver
-from test_dashboard import log_in, look
+from test_dashboard import log_in, look, speak
 from ui_editor import visit
 from ui_login import invite
 from ui_notifications import create_channel, create_rota, create_route, edit_row, open_settings, save, save_route, tick
@@ -143,6 +143,13 @@ def test_dashboard_contacts(lab: Lab) -> None:
     save(browser)
     equal(must("GET", receivers)["people"], [ken, {**ken, "name": "mai", "title": "Mai Ito", "email": "ito@example.com"}], "the people after a change")
 
+    # Names are not unique, so a namesake of the user is somebody else.
+    namesake = must("POST", f"{V1}/invitations", {"name": "first admin", "role": "viewer"})["url"]
+    lab.secret(must("POST", f"{V1}/invitation/accept", {"secret": namesake.partition("=")[2]}, key=None)["secret"])
+    choose(browser, "Revoke the login", row="first adminViewer")
+    press(browser, "Revoke the login", "dialog")
+    wait_for(lambda: "viewer" not in [k["role"] for k in c.api.items(f"{V1}/keys")], "the removal of the namesake's key", 60)
+
     # An invitation creates the login and the ways, and both stay in one row.
     link = invite(browser, "佐藤 花子", "responder", "hanako@example.com", identifier="hanako")
     must("POST", f"{V1}/invitation/accept", {"secret": link.partition("=")[2]}, key=None)
@@ -156,6 +163,15 @@ def test_dashboard_contacts(lab: Lab) -> None:
     wait_for(lambda: "hanako@" not in browser.text(".team"), "the removal of her address", 60)
 
     open_settings(browser, "channels")
+    browser.wait_text("main table", "Cannot deliver: the receiver's address or port may not be contacted", 60)
+    check("No failure" not in browser.text("main table"), "a channel whose port is not permitted is called healthy")
+    look(browser, "channels-forbidden")
+    speak(browser, "ja")
+    browser.wait_text("main table", "接続できません")
+    speak(browser, "en")
+    press(browser, "Remove", row="Mail server")
+    browser.wait_text(".toast", "“Mail server” is still needed by ken, Mai Ito.", 60)
+    browser.messages()  # the refusal
     edit_row(browser, "Mail server")
     fill(browser, "User", "quorate")
     fill(browser, "Password", lab.secret("a typed password"))

@@ -7,6 +7,7 @@
 OBJECT(login_methods) = {{"single_sign_on", "boolean", "GET /sign-on begins a login with OpenID Connect."}, END};
 OBJECT(session) = {
 	{"name", "text", "Of the API key, which also identifies who acknowledged an alert."},
+	{"key", "id", "Of the API key. Several keys can have the same name."},
 	{"role", "role", "What the key may do."},
 	{"organizations", "[text]|null", "The organizations that it can access; null: all."},
 	{"until", "time|null", "The expiry of the session; null: it has none, or the request has a key instead, or comes by single sign-on."},

@@ -135,9 +135,9 @@ static json_t *session_json(const struct api_key *key, int64_t until_wall_ms, js
 	if (key->scope)
 		organizations = key->organizations.n > 0 ? json_strings(&key->organizations)
 							 : json_pack("[s]", key->organization);
-	return json_pack("{s:s, s:s, s:o, s:o, s:o*}", "name", key->name, "role",
-		role_names[key->rights], "organizations", organizations, "until",
-		json_time(until_wall_ms), "log_out", log_out);
+	return json_pack("{s:s, s:o, s:s, s:o, s:o, s:o*}", "name", key->name, "key",
+		json_id(&key->id), "role", role_names[key->rights], "organizations", organizations,
+		"until", json_time(until_wall_ms), "log_out", log_out);
 }
 
 /* A session on its way into the store. Its key may be removed meanwhile, so both outcomes are

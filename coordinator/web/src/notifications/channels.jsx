@@ -50,10 +50,11 @@ function States({ all, reload }) {
             {t(c.stopped ? 'channel_stopped' : 'channel_failing', { at: moment(c.since ?? now.value, now.value), why: c.problem })}{' '}
           </bdi>
         )}
+        {c.warning && <bdi class="t-degraded">{t('channel_blocked', { why: c.warning })} </bdi>}
         {unused?.includes(`${organization}/${person || name}`) ? (
           <a href={`/notifications?org=${encodeURIComponent(organization)}`}>{t('channel_unrouted')}</a>
         ) : (
-          !c.problem && t('channel_ok')
+          !c.problem && !c.warning && t('channel_ok')
         )}
       </>,
       number(c.pending),

@@ -88,6 +88,16 @@ export function dependentOf(rest, list, name) {
   return items.find(({ uses }) => uses.some((x) => gone.includes(x)));
 }
 
+/** The items of R that MISTAKES are about, which name them by their positions. @param {Receivers} r @param {import('../types').Mistake[]} mistakes */
+export function itemsOf(r, mistakes) {
+  const places = new Set(mistakes.flatMap((x) => /^\w+\[\d+\]/.exec(x.path) ?? []));
+  return [...places].flatMap((place) => {
+    const [list, index] = /** @type {[List, string]} */ (place.split(/[[\]]/)),
+      item = r[list]?.[Number(index)];
+    return item ? { list, name: String(item.name) } : [];
+  });
+}
+
 /**
  * R without the item NAME of LIST, and without the references to it. A reference stays, and prevents the change, where
  * a file owns it (SOURCES), or where its removal would leave a group, a rota or a step before another one empty.

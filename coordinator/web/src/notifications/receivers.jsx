@@ -13,7 +13,7 @@ import { Choices, Field } from '../ui/field.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { confirmChange, unlessDeclined } from './consequences.jsx';
 import { itemWords } from './contacts.js';
-import { change, dependentOf, empty, store, without } from './document.js';
+import { change, dependentOf, empty, itemsOf, store, without } from './document.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { ControlProps } from '../forms/types' */
 /** @import { Save } from './document.js' */
@@ -81,7 +81,11 @@ export function remove({ receivers, reload, list, name, save = store }) {
         key = source ? 'remove_in_file' : dependent.list === 'routes' ? 'remove_only_recipient' : 'remove_only_member';
       throw new Refused({ detail: t(key, { who: removed, item, source: source ?? '' }) });
     }
-    await confirmChange(changed, { removed });
+    await confirmChange(changed, { removed }).catch((/** @type {Refused} */ refused) => {
+      const items = itemsOf(changed, refused.mistakes).map((item) => itemWords(changed, item.list, item.name));
+      if (items.length === 0) throw refused;
+      throw new Refused({ detail: t('remove_in_use', { who: removed, items: items.join(t('route_separator')) }) });
+    });
     return changed;
   };
   return change(receivers.organization, edit, save).then(reload, unlessDeclined);

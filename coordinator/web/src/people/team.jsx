@@ -56,7 +56,7 @@ export const lossWords = (key) => (key?.name === FIRST_KEY ? t('keys_first_warni
 
 /** Nobody changes their own role here, which could lock them out. @param {{ of: Key, refresh: () => void }} props */
 export function RoleMenu({ of: key, refresh }) {
-  if (key.name === session.value?.name || key.group) return <span>{roleWords(key.role)}</span>;
+  if (key.id === session.value?.key || key.group) return <span>{roleWords(key.role)}</span>;
   /** @param {import('../types').Role} role */
   const change = async (role) => {
     const text = !['admin', 'operator'].includes(role) && lossWords(key);
@@ -138,7 +138,7 @@ export function Team({ receivers, reload, access }) {
           : { text: t('contact_add_ways'), href: where({ list: 'people', title }) },
         contact && may('admin') && !key && !invitation && { text: t('invite_person'), onSelect: () => setInvited(contact) },
         invitation && { text: t('invite_revoke'), danger: true, onSelect: () => revoke({ invitation }, refresh) },
-        key && key.name !== session.value?.name && { text: t('login_revoke'), danger: true, onSelect: () => revoke({ key }, refresh) },
+        key && key.id !== session.value?.key && { text: t('login_revoke'), danger: true, onSelect: () => revoke({ key }, refresh) },
         contact && {
           text: t(key || invitation ? 'contact_remove_ways' : 'remove'),
           danger: true,
