@@ -142,7 +142,7 @@ static uint64_t state_of_everything(struct coordinator *c)
 {
 	struct verdict_counts counts;
 	struct fleet_facts facts;
-	uint64_t hash = registry_count_changes(c->registry);
+	uint64_t hash = mix(0, (int64_t)registry_count_changes(c->registry));
 
 	verdicts_counts(c->verdicts, &counts);
 	for (size_t i = 0; i < ARRAY_LEN(counts.by_state); i++)
