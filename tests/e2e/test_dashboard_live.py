@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Pages of the dashboard that stay open while somebody else changes what they show."""
 from browser import Browser
-from lab import Lab, check, equal, wait_for
+from lab import Lab, equal, wait_for
 from needs import needs
 from test_dashboard import V1, log_in, look
 from test_dashboard_words import visit
@@ -58,7 +58,7 @@ def test_dashboard_removed_monitor(lab: Lab) -> None:
             browser.open(f"http://127.0.0.1:{c.port}{path}")
         browser.wait_text("main", "This monitor was removed")
         browser.wait_run("all parts of the page", "return !document.querySelector('main .skeleton')")
-        check(shop not in browser.text("main") and "no monitor" not in browser.text("main"), browser.text("main"))
+        equal([words for words in (shop, "no monitor", "recovered") if words in browser.text("main")], [], f"what is wrong on the page: {name}")
         equal(browser.text(".monitor-actions"), "", "the buttons")
         browser.messages()  # the monitor is not found
         look(browser, f"removed-{name}")

@@ -188,6 +188,7 @@ export default {
   t_open: 'Opened by {n} of {of} {unit}s',
   t_ack: 'Acknowledged by {who}',
   t_closed: 'Closed: recovered',
+  t_closed_unrecovered: 'Closed without a recovery',
   t_closed_by: 'Closed by {who}',
   took: 'The alert opened {time} after the problem began.',
   over: 'Closed after {time}',

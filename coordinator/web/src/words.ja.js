@@ -187,6 +187,7 @@ export default {
   t_open: '発生：{of} {unit}中 {n} が異常と判定',
   t_ack: '{who} が対応を開始',
   t_closed: '終了：復旧',
+  t_closed_unrecovered: '復旧を確認せずに終了',
   t_closed_by: '{who} が手動で終了',
   took: '異常の発生からアラートまで{time}でした。',
   over: '{time}で終了しました',

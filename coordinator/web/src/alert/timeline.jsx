@@ -56,7 +56,12 @@ function story(a, deliveries) {
     ...(a.past_acts ?? []).map((x) => ({ at: x.at, state: PAST[x.what].state, text: t(PAST[x.what].text, { who: authorOf(a, x.by) }) })),
     ...(a.comments ?? []).map((c) => ({ at: c.at, state: 'pending', text: c.text, by: c.by })),
     { at: a.ended_at, state: 'up', text: t('t_ended') },
-    { at: a.closed_at, state: 'up', text: a.closed_by ? t('t_closed_by', { who: a.closed_by }) : t('t_closed'), votes: a.recovery?.votes },
+    {
+      at: a.closed_at,
+      state: a.closed_because ? 'paused' : 'up',
+      text: a.closed_by ? t('t_closed_by', { who: a.closed_by }) : t(a.closed_because ? 't_closed_unrecovered' : 't_closed'),
+      votes: a.recovery?.votes,
+    },
     { at: a.reopened_at, state: signOf(a), text: a.reopened_by ? t('t_reopened', { who: a.reopened_by }) : t('alert_reopened') },
     ...notifications(deliveries),
   ];
