@@ -22,8 +22,9 @@ def test_channel_list(lab: Lab) -> None:
         must("PUT", f"{V1}/receivers/{name}", {"channels": [{"name": "chat", "slack": {"secret": f"{name}/hook"}}]})
     equal(sorted(c["name"] for c in must("GET", f"{V1}/channels")["items"]), ["acme/chat", "customer", "globex/chat", "ops"], "the operator's list")
     key = lab.secret(must("POST", f"{V1}/keys", {"name": "acme", "organization": "acme"})["secret"])
-    equal(must("GET", f"{V1}/channels", key=key)["items"],
-          [{"name": "acme/chat", "type": "slack", "pending": 0, "problem": None, "since": None, "stopped": False}], "the customer's list")
+    own = wait_for(lambda: (items := must("GET", f"{V1}/channels", key=key)["items"])[0].get("warning") and items, "the warning about the loopback address")
+    check("may not be contacted" in own[0].pop("warning"), "the reason of the warning")
+    equal(own, [{"name": "acme/chat", "type": "slack", "pending": 0, "problem": None, "since": None, "stopped": False}], "the customer's list")
     for name, expected in (("acme", ["customer", "ops", "acme/chat"]), ("globex", ["ops", "globex/chat"])):
         shop = lab.monitor(coordinator, "shop", "http", hook.url, organization=name)
         equal([r["channel"] for r in must("GET", f"{V1}/monitors/{shop}/receivers")["receivers"]], expected, f"the recipients for {name}")
