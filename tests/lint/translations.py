@@ -13,7 +13,7 @@ FORMS = "coordinator/i18n/forms.c"
 SOURCES = ("coordinator", "proto", "include")
 STRING = r'"(?:\\.|[^"\\\n])*"'
 # Comments and character constants are matched so that quotes in them are skipped.
-TOKEN = re.compile(rf"/\*.*?\*/|//[^\n]*|'(?:\\.|[^'\\])'|({STRING}(?:\s*(?:{STRING}|PRI[a-zA-Z]\d+))*)", re.S)
+TOKEN = re.compile(rf"/\*.*?\*/|//[^\n]*|'(?:\\.|[^'\\])'|({STRING}(?:(?:\s|\\\n)*(?:{STRING}|PRI[a-zA-Z]\d+))*)", re.S)
 CONVERSION = re.compile(r"%%|%(?:(\d+)\$)?[-+#0]*(\*(?:\d+\$)?|\d*)(?:\.(\*(?:\d+\$)?|\d*))?((?:hh|h|ll|l|z|j|t)?[a-zA-Z]|<PRI\w+>)")
 # The functions that look up a message, and the index of that argument.
 LOOKUPS = {"problems_add": 2, "problems_add_at": 3, "api_problem": 3, "api_refuse": 3, "exchange_refuse": 3, "tr": 0, "tr_format": 2,
@@ -24,7 +24,7 @@ TRANSLATED = ("coordinator/alerts", "coordinator/api", "coordinator/lists", "coo
 
 
 def literals(text: str) -> Iterator[tuple[int, str]]:
-    """The position and the content of each string in C source. Adjacent strings are joined, and PRId64 becomes <PRId64>."""
+    """The position and the content of each string in C source. Adjacent strings are joined, also in a macro, and PRId64 becomes <PRId64>."""
     for token in TOKEN.finditer(text):
         if token[1]:
             parts = re.findall(rf"{STRING}|PRI\w+", token[1])
