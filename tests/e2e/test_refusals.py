@@ -122,11 +122,12 @@ def test_refusals_fields(lab: Lab) -> None:
     fill(browser, "Response time limit (ms)", "99999")
     press(browser, "Create monitor")
     wait_for(lambda: "Response time limit (ms)" in mistakes(browser), "the mistake in a number", 60)
-    equal(browser.run(focus), "Response time limit (ms)", "the field with the focus")
+    wait_for(lambda: browser.run(focus) == "Response time limit (ms)", "the focus in that field")  # it moves after the next frame
     fill(browser, "Response time limit (ms)", "2000")
     press(browser, "Create monitor")
     wait_for(lambda: "another monitor" in mistakes(browser).get("Name", ""), "the mistake in the name", 60)
-    equal((browser.run(focus), list(mistakes(browser))), ("Name", ["Name"]), "the field with the focus, and what is wrong")
+    wait_for(lambda: browser.run(focus) == "Name", "the focus in that field")
+    equal(list(mistakes(browser)), ["Name"], "what is wrong")
     equal(browser.run("return [...document.querySelectorAll('.fields input')].map((x) => x.value).includes('2000')"), True, "what was typed stays")
     browser.messages()  # it has noted each refusal
     look(browser, "refused")
