@@ -19,13 +19,15 @@
 static int list_effective_ancestors(
 	const struct watched_monitor *wd, struct watched_monitor *out[ANCESTORS_MAX])
 {
-	struct registry *r = wd->v->c->registry;
 	int n = 0;
 
-	for (int i = 0; i < wd->n_ancestors; i++)
+	for (int i = 0; i < wd->n_ancestors; i++) {
+		struct registry *r = wd->v->c->registry;
+
 		if (!registry_is_muted_as_new(r, &wd->ancestor[i]->entry->m, clock_wall_ms()) ||
 			registry_mute_of(r, &wd->entry->m, clock_wall_ms()))
 			out[n++] = wd->ancestor[i];
+	}
 	return n;
 }
 
