@@ -7,8 +7,8 @@ from typing import Any
 
 from lab import PEERS, Child, Failure, Lab, check, equal, free_port, stays, wait_for, write
 from needs import needs
+from old_state import OldState
 from peers import Receiver, Site
-from released import NOW, Programs, Released
 from test_receivers import keep_secrets, said
 
 RESOLVE_SECONDS = 4  # Alertmanager ends an alert that was not repeated for so long
@@ -130,32 +130,13 @@ def test_alertmanager_identities(lab: Lab) -> None:
           {f'{{}}:{{incident="{alert["id"]}"}}'}, "the keys of the alert")
 
 
-@needs("older", seconds=15)
+@needs(seconds=5)
 def test_alertmanager_keys_after_rollback(lab: Lab) -> None:
-    """An alert of 0.8.0 ends with the groupKey that it began with. A newer one still has its own after a rollback and another upgrade."""
-    hook, sites, old = Receiver(lab), {name: Site(lab, name) for name in ("wiki", "shop")}, Released("0.8.0")
-    c = lab.coordinator(channels=[{**hook.channel, "format": "alertmanager", "kinds": ["down"]}])
-    old.run(c).start()
-    lab.trio(c)
-    for name, site in sites.items():
-        lab.wait_state(c, lab.monitor(c, name, "http", site.url), "up")
-
-    def restart(programs: Programs) -> None:
-        c.stop()
-        programs.run(c).start()
-
-    def key(name: str, status: str) -> str:
-        (sites[name].down if status == "firing" else sites[name].up)()
-        return str(wait_for(lambda: [d.json["groupKey"] for d in hook.deliveries
-                                     if (d.json["commonLabels"].get("monitor"), d.json["status"]) == (name, status)], f"{name} to be {status}", 60)[0])
-
-    shared = key("wiki", "firing")
-    restart(NOW)
-    own = key("shop", "firing")
-    check(own != shared, "the new alert has its own key")
-    equal(key("wiki", "resolved"), shared, "the key of the old alert")
-    restart(old)
-    alert, = c.alerts(kind="down", state="open")
-    said(lab, c, "alert", "ack", alert["case"])
-    restart(NOW)
-    equal(key("shop", "resolved"), own, "the key of the alert that 0.8.0 has stored again")
+    """Two alerts end with the groupKeys that they began with: 0.8.0 has opened that of wiki, and after a rollback it has stored that of shop again."""
+    hook, old = Receiver(lab), OldState(lab, "group-keys-0.8.0")
+    c = lab.coordinator(channels=[{**hook.channel, "format": "alertmanager", "kinds": ["down"]}], **old.conf).start(60)
+    for name, job in old.facts["jobs"].items():
+        equal(c.api.get(job["path"], key=None).status, 200, f"the report of {name}")
+        keys = wait_for(lambda: [d.json["groupKey"] for d in hook.deliveries
+                                 if (d.json["commonLabels"].get("monitor"), d.json["status"]) == (name, "resolved")], f"the end of {name}", 60)
+        equal(keys, [job["groupKey"]], f"the key of {name}")

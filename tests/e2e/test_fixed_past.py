@@ -6,8 +6,9 @@ from typing import Any
 
 from lab import Lab, check, equal, wait_for
 from needs import needs
+from old_state import OldState
 from postgresql import Postgresql
-from released import NOW, Programs, Released
+from released import NOW
 from test_clock import noon_of
 
 V1 = "/api/v1"
@@ -17,12 +18,12 @@ JANUARY = "2027-01"
 class Site:
     """A coordinator in the middle of January, where acme's monitors front and cart of the service shop have had an outage."""
 
-    def __init__(self, lab: Lab, postgresql: bool, programs: Programs = NOW) -> None:
+    def __init__(self, lab: Lab, postgresql: bool) -> None:
         self.lab, self.clock = lab, noon_of(lab, datetime.date(2027, 1, 15))
         server = Postgresql(lab).start() if postgresql else None
         store: dict[str, Any] = {"store": server.address, "store_password_file": server.password_file} if server else {}
         self.c = lab.coordinator(prefix=self.clock.prefix, **store)
-        self.start(programs)
+        self.start()
         self.keys = {}
         for org in ("acme", "globex"):
             self.quorate(f"org add {org}")
@@ -38,18 +39,16 @@ class Site:
                                  for m in self.ids.values()), f"two seconds of {state}", 60)
         self.down_s = self.down()["shop"]
 
-    def start(self, programs: Programs = NOW) -> None:
-        self.programs = programs
-        programs.run(self.c)
+    def start(self) -> None:
         self.lab.wait_settled(self.c.start(60))
 
-    def restart(self, days_later: int = 0, programs: Programs = NOW) -> None:
+    def restart(self, days_later: int = 0) -> None:
         self.c.stop()
         self.clock.set(self.clock.offset_s + days_later * 86400)
-        self.start(programs)
+        self.start()
 
     def quorate(self, line: str, status: int = 0) -> str:
-        done = self.programs.quorate(self.lab, self.c, *line.split())
+        done = NOW.quorate(self.lab, self.c, *line.split())
         equal(done.returncode, status, f"quorate {line}: {done.stdout}{done.stderr}")
         return done.stdout + done.stderr
 
@@ -73,6 +72,16 @@ class Site:
         equal(wait_for(standing, f"{name} to be counted with {monitors} monitors", 60)["budget"]["spent_seconds"], spent_s, f"spent of {name}")
 
 
+class OldSite(Site):
+    """Such a site as an old release has left it."""
+
+    def __init__(self, lab: Lab, sample: str) -> None:
+        old = OldState(lab, sample)
+        self.lab, self.clock, self.c, self.facts = lab, old.clock, lab.coordinator(**old.conf), old.facts
+        self.keys, self.down_s = old.facts["keys"], old.facts["down_s"]
+        self.start()
+
+
 def changes(site: Site) -> None:
     api, front = site.c.api, site.ids["front"]
     for service in ("shop", "archive"):
@@ -89,7 +98,7 @@ def changes(site: Site) -> None:
     site.quorate("monitor set front --name door --service lobby")
     site.quorate("monitor remove cart")
     site.quorate("monitor add later --org acme --service shop --heartbeat 1d")
-    moved = json.loads(site.programs.quorate(site.lab, site.c, "-o", "json", "monitor", "move", "acme/door", "globex").stdout)
+    moved = json.loads(NOW.quorate(site.lab, site.c, "-o", "json", "monitor", "move", "acme/door", "globex").stdout)
     equal([m["name"] for m in site.read("/monitors", "globex")], ["door"], "the monitors of globex")
     equal([m["name"] for m in site.read("/monitors")], ["later"], "the monitors of acme")
     for _ in range(2):
@@ -144,24 +153,22 @@ def test_moved_monitor(lab):
 
 
 def upgrade(site: Site) -> None:
-    site.quorate("monitor remove cart")
-    site.restart()
     equal(site.down(), {"shop": site.down_s}, "downtime after the upgrade")
     site.quorate("monitor set front --service archive")
     site.restart()
     equal(site.down(), {"shop": site.down_s, "archive": 0}, "downtime after a change")
 
 
-@needs("older")
+@needs()
 def test_fixed_past_upgrade(lab):
-    """The ledger that version 0.1.1 wrote belongs to the service that its monitors had at the upgrade or at their removal."""
-    upgrade(Site(lab, False, Released("0.1.1")))
+    """The ledger that version 0.1.1 wrote belongs to the service that its monitors had at the upgrade or at their removal, as for cart."""
+    upgrade(OldSite(lab, "ledger-0.1.1"))
 
 
-@needs("netns", "root", "servers", "older")
+@needs("netns", "root", "servers")
 def test_fixed_past_upgrade_postgresql(lab):
     """The same on PostgreSQL."""
-    upgrade(Site(lab, True, Released("0.1.1")))
+    upgrade(OldSite(lab, "ledger-0.1.1-postgresql"))
 
 
 def seals(site: Site) -> None:
@@ -228,13 +235,8 @@ def test_sealed_month(lab):
     seals(Site(lab, False))
 
 
-@needs("older", seconds=40)
+@needs()
 def test_sealed_month_upgrade(lab):
     """A seal of version 0.3.0 has no objectives, so its month is reported with the present ones."""
-    site = Site(lab, False, Released("0.3.0"))
-    site.restart(days_later=18, programs=site.programs)
-    site.quorate("objective add shop --org acme --service shop --target 99.999%")
-    site.quorate(f"report seal {JANUARY} --org acme")
-    before = site.report("objective")
-    site.restart()
-    equal((len(before), site.report("objective")), (1, before), "the report after the upgrade")
+    site = OldSite(lab, "seal-0.3.0")
+    equal((len(site.facts["report"]), site.report("objective")), (1, site.facts["report"]), "the report after the upgrade")

@@ -6,8 +6,9 @@ from uuid import uuid4
 
 from lab import Lab, check, equal, free_port, wait_for
 from needs import needs
+from old_state import OldState
 from peers import Site, run
-from released import NOW, Released, each_version
+from released import NOW, Released, each_version, versions
 from test_check import Checks
 from test_join import Joined
 
@@ -82,15 +83,11 @@ def add(c, **monitors):
         c.api.must("POST", MONITORS, {"name": name, "type": "http", "target": "https://shop.example.com/", "enabled": False, **options})
 
 
-@needs("older")
+@needs("released")
 def test_follow_stored(lab: Lab) -> None:
-    """Stored monitors keep their meaning in an upgrade, an export, an edit and a rollback, and `--follow` can be turned off again."""
-    released = Released("0.3.0")
-    c = released.run(lab.coordinator()).start(60)
-    lab.regions(c, ["tokyo"])
-    add(c, old=FOLLOW, old_step=step(), switched={})
-    c.stop()
-    NOW.run(c).start(60)
+    """Monitors that 0.3.0 has stored keep their meaning in an upgrade, an export, an edit and a rollback, and `--follow` can be turned off again."""
+    released = Released(versions()[-1])
+    c = lab.coordinator(**OldState(lab, "follow-0.3.0").conf).start(60)  # old=FOLLOW, old_step=step(), switched={}
     add(c, new=FOLLOW, new_step=step(), five=step(follow=5), plain={**FOLLOW, "request": {"cookies": False}})
     wanted = {"old": (5, False), "old_step": 5, "switched": (0, False), "new": (20, True), "new_step": 20, "five": 5, "plain": (20, False)}
     equal(meaning(c), wanted, "after the upgrade")

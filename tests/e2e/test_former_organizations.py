@@ -11,9 +11,10 @@ from typing import Any
 
 from lab import Lab, check, equal, wait_for
 from needs import needs
+from old_state import OldState
 from peers import Receiver
 from postgresql import Postgresql
-from released import NOW, Programs, Released
+from released import NOW
 
 V1 = "/api/v1"
 READ = ("/alerts?state=any", "/audit", "/reports/availability", "/overview", "/organizations", "/secrets", "/maintenances", "/exclusions",
@@ -23,20 +24,18 @@ READ = ("/alerts?state=any", "/audit", "/reports/availability", "/overview", "/o
 class Site:
     """A coordinator on SQLite or PostgreSQL, and a receiver for the channels of its customers."""
 
-    def __init__(self, lab: Lab, postgresql: bool, programs: Programs = NOW) -> None:
-        self.lab, self.programs, self.hook = lab, programs, Receiver(lab)
-        self.server = Postgresql(lab).start() if postgresql else None
+    def __init__(self, lab: Lab, postgresql: bool = False, old: OldState | None = None) -> None:
+        self.lab, self.hook, self.now = lab, Receiver(lab), old.clock.now if old else time.time
+        self.server = old.server if old else Postgresql(lab).start() if postgresql else None
         store: dict[str, Any] = {"store": self.server.address, "store_password_file": self.server.password_file} if self.server else {}
-        self.c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [self.hook.port]}, **store)
-        self.start(programs)
+        self.c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [self.hook.port]}, **(old.conf if old else store))
+        self.start()
 
-    def start(self, programs: Programs = NOW) -> None:
-        self.programs = programs
-        programs.run(self.c)
+    def start(self) -> None:
         self.lab.wait_settled(self.c.start(60))
 
     def quorate(self, line: str, input: str = "", status: int = 0) -> str:
-        done = self.programs.quorate(self.lab, self.c, *line.split(), input=input)
+        done = NOW.quorate(self.lab, self.c, *line.split(), input=input)
         equal(done.returncode, status, f"quorate {line}: {done.stdout}{done.stderr}")
         return done.stdout + done.stderr
 
@@ -88,7 +87,7 @@ class Customer:
         wait_for(lambda: api.items(f"{V1}/monitors/{self.monitor}/results"), "the result")
         wait_for(lambda: any(r["name"] == word and r["seconds"]["down"] for r in api.items(f"{V1}/reports/availability")),
                  "a whole second in the ledger, without which a removed monitor is in no report")
-        tomorrow = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 86400))
+        tomorrow = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(site.now() + 86400))
         site.quorate(f"maintenance add --org {org} --from {tomorrow} --for 1h --reason {word}")
         site.quorate(f"report exclude --org {org} --from 2026-01-01T00:00:00Z --for 1h --reason {word}")
 
@@ -188,35 +187,36 @@ def test_former_organization_unregistered(lab):
     equal(site.removed(), ["ito0~1", "ito1~1", "sato~1"], "removed organizations")
 
 
-def upgrade(site: Site) -> None:
-    dentist, florist, steady = Customer(site, "sato", "dentist"), Customer(site, "ito", "florist"), Customer(site, "kato", "steady")
-    for customer in (dentist, florist):
-        customer.leave()
-        site.quorate(f"org remove {customer.org}")
-    motors = Customer(site, "sato", "motors")
-    check(motors.reads("dentist"), "the released version shows the former customer")
-    before = steady.reads("steady")
-    site.c.stop()
-    site.start()
+class OldCustomer(Customer):
+    """One that an old release has stored."""
+
+    def __init__(self, site: Site, facts: dict[str, Any]) -> None:
+        vars(self).update(facts, site=site)
+
+
+def upgrade(lab: Lab, old: OldState) -> None:
+    """The dentist (sato) and the florist (ito) were removed. Then motors got the name sato, and could read the dentist's past."""
+    site = Site(lab, old=old)
+    dentist, florist, steady, motors = (OldCustomer(site, facts) for facts in old.facts["customers"])
     motors.check_apart_from(dentist, "sato~1")
     site.c.stop()
     site.start()
     Customer(site, "ito", "bakery").check_apart_from(florist, "ito~1")
     equal(site.removed(), ["ito~1", "sato~1"], "removed organizations")
-    equal(steady.reads("steady"), before, "what an organization reads that was never removed")
+    equal(steady.reads("steady"), old.facts["steady_reads"], "what an organization reads that was never removed")
     equal(site.c.api.get(steady.calendar, key=None).status, 200, "its calendar")
 
 
-@needs("older")
+@needs()
 def test_former_organization_upgrade(lab):
     """What version 0.1.1 has removed does not go to a namesake, whether that came before the upgrade or after it."""
-    upgrade(Site(lab, False, Released("0.1.1")))
+    upgrade(lab, OldState(lab, "namesakes-0.1.1"))
 
 
-@needs("netns", "root", "servers", "older")
+@needs("netns", "root", "servers")
 def test_former_organization_upgrade_postgresql(lab):
     """The same on PostgreSQL."""
-    upgrade(Site(lab, True, Released("0.1.1")))
+    upgrade(lab, OldState(lab, "namesakes-0.1.1-postgresql"))
 
 
 def purge(site: Site, interrupt: Callable[[Callable[[], None]], None]) -> None:

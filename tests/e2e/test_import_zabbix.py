@@ -3,13 +3,12 @@
 import json
 import os
 import re
-import subprocess
 from typing import Any
 
 from lab import Coordinator, Lab, check, equal, free_port, read, write
 from needs import needs
+from old_state import SAMPLES
 from peers import Nginx, server
-from released import Released
 from test_import import run
 from zabbix import Zabbix
 from zabbix_hosts import AGENT, Host, fill, midnight
@@ -54,16 +53,17 @@ def secrets_of(monitors: Any) -> list[str]:
     return sorted(set(re.findall(r'"secret": "([^"]*)"', json.dumps(monitors))))
 
 
-@needs("zabbix", "servers", "root", "older", seconds=25)
+@needs("zabbix", "servers", "root", seconds=25)
 def test_import_zabbix_names(lab: Lab) -> None:
     """The API and an export give the same requests, and both keep the names of an import by 0.9.0."""
     zabbix, c = Zabbix(lab), lab.coordinator().start()
     fill(zabbix)
     add_requests(zabbix)
-    old = subprocess.run([Released("0.9.0").folder + "/quorate", "import", "zabbix", export(lab, zabbix), "-o", "json", "--secrets", "secrets.sh"], cwd=lab.dir, check=True,
-                         capture_output=True, text=True).stdout
-    apply(lab, c, write(lab.file("old.json"), old))
-    before = {m["name"]: m for m in json.loads(old)["monitors"]}
+    export(lab, zabbix)
+    old = os.path.join(SAMPLES, "zabbix-import-0.9.0.json")
+    before = {m["name"]: m for m in json.loads(read(old))["monitors"]}
+    write(lab.file("secrets.sh"), "".join(f"echo invented | quorate secret set {name}\n" for name in secrets_of(before)))
+    apply(lab, c, old)
     exported, report = convert(lab, c, zabbix, "export.json")
     check("nobody" not in json.dumps(exported) and "An export lacks maintenance" in report, f"an export silences nothing: {report}")
     live, _ = convert(lab, c, zabbix, zabbix.url)

@@ -16,6 +16,7 @@ from typing import Any
 
 from lab import ROOT, Lab, check, equal, read, used_ports, wait_for, write
 from needs import needs
+from old_state import load_dump
 from peers import Receiver, run
 from postgresql import Postgresql
 from released import NOW, Programs, Released, each_record
@@ -329,9 +330,7 @@ def test_released_objects_backup(lab: Lab) -> None:
 def test_released_objects_postgresql(lab: Lab) -> None:
     """The same, from a dump of the released version's PostgreSQL database."""
     def test(lab: Lab, facts: dict[str, Any]) -> None:
-        server = Postgresql(lab).start()
-        dump = write(os.path.join(server.folder, "dump.sql"), read(lab.file("dump.sql")), 0o644)
-        server.run("psql", "-Xq", "-v", "ON_ERROR_STOP=1", "-h", server.folder, "-U", "quorate", "-d", "postgres", "-f", dump)
+        server = load_dump(lab)
         goes_on(Installation(lab, facts["ports"], store=server.address, store_password_file=server.password_file), facts)
 
     each_sample(lab, "objects-postgresql.tar.xz", write_postgresql, test)
