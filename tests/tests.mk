@@ -16,7 +16,7 @@ FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/
 SIMULATORS  := $(addprefix $(BUILD)/tests/,fleet lease planner)
 SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/operations/*/*.[ch] tests/analyzer/*/*/*.h)
 
-.PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-histories check-slow check-released check-libraries check-all \
+.PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-histories check-slow check-libraries check-all \
 	check-chroot check-source-stage ci-deps test-programs unit unit-light unit-namespaces sim scenarios models fleet year leases planner fuzz fuzz-run fuzz-replay coverage lint format pages
 
 deps: build/deps/build build/deps/check
@@ -133,8 +133,6 @@ check-histories:
 	+$(Q)bash tests/runner/summary.sh $@ $(MAKE) --keep-going QUICK=1 whole-pairs whole-waking whole-incidents whole-mutants compare HISTORIES=100
 check-slow:
 	+$(call suite,e2e SET=slow)
-check-released:
-	+$(call suite,e2e SET=released FULL=1)
 LIBRARIES ?= debian-13
 check-libraries: | build/deps/e2e build/deps/peers-basic
 	+$(Q)MAKE="$(MAKE)" PACKAGES="$(filter %-dev,$(PACKAGES_build) $(PACKAGES_check))" \
@@ -157,9 +155,8 @@ ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packa
 ALL_long   := "SANITIZE=address cluster RUNS=30" "SANITIZE=address e2e SET=long" "fleet MEASURED=" year leases operations-real operations-threads
 ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL=" "bench-provider FULL=" "e2e TEST=hostile_alone" "e2e TEST=overview_hour"
 # What every release passes besides CI, in parts of at most an hour on two cores.
-RELEASE_PARTS := $(addprefix release-,slow versions histories operations libraries hosts files load)
+RELEASE_PARTS := $(addprefix release-,slow histories operations libraries hosts files load)
 ALL_release-slow       := "check-slow FULL= UBSAN="
-ALL_release-versions   := "check-released UBSAN="
 ALL_release-histories  := "--keep-going whole whole-last-mile whole-waking whole-incidents planner" "whole-pairs SANITIZE=address"
 ALL_release-operations := "operations SANITIZE=address UBSAN= RUNS=200" "operations-real UBSAN= RUNS=2" operations-threads
 ALL_release-libraries  := check-libraries "e2e TEST=loading_static" "lint LINT_NODES=20000"

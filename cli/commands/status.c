@@ -201,6 +201,20 @@ static void print_unproven(struct cli *cli, const json_t *status)
 			n, n == 1 ? " is" : "s are");
 }
 
+/* A fleet is upgraded as a whole, so one probe stands for all. */
+static void print_untested(struct cli *cli, const json_t *probes)
+{
+	const json_t *first = json_array_get(probes, 0);
+
+	if (first)
+		evidence_printf(cli, "outdated",
+			"%s runs %s, which is not tested with this coordinator; upgrade it",
+			value_text(first, "name", "?"), value_text(first, "version", "?"));
+	if (json_array_size(probes) > 1)
+		evidence_printf(cli, "", "%zu probes are that old; see 'quorate probe list'",
+			json_array_size(probes));
+}
+
 static void print_acme(struct cli *cli, const json_t *certificate)
 {
 	const char *expires_at = value_text(certificate, "expires_at", NULL);
@@ -224,8 +238,7 @@ static void print_move(struct cli *cli, const json_t *status)
 	evidence_list(cli, "not moved", value_at(status, "door.not_moved"));
 	if (json_array_size(value_at(status, "door.not_moved")) > 0)
 		evidence_line(cli, "",
-			"if a probe stays in this list, upgrade it (0.3.0 does not follow a new port on loopback), "
-			"or correct coordinator.addresses in its probe.yml");
+			"if a probe stays in this list, correct coordinator.addresses in its probe.yml");
 }
 
 static void print_door(struct cli *cli, const json_t *status)
@@ -307,6 +320,7 @@ static void print_page(struct cli *cli, const json_t *status)
 	print_shared_places(cli, value_at(status, "shared_places"));
 	print_unproven(cli, status);
 	print_counts(cli, "probes", value_at(status, "probes"), standings);
+	print_untested(cli, value_at(status, "untested_probes"));
 	evidence_printf(cli, "alerts", "%" PRId64 " open", value_int(status, "alerts.open", 0));
 	if (value_int(status, "alerts.reach_nobody", 0) > 0)
 		evidence_printf(cli, "", "%" PRId64 " of them with no channel to notify",

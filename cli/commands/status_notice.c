@@ -128,7 +128,8 @@ static void note_posted(
 			value_text(earlier, "id", "?"));
 }
 
-/* Takes ownership of BODY. Only --end may create a resolved notice, as it did in version 0.3. */
+/* Takes ownership of BODY. Only --end may create a resolved notice, so that a typo in a title
+ * publishes nothing. */
 static int post_notice(struct cli *cli, const json_t *page, json_t *body)
 {
 	const char *name = cli->args->operand[0], *text = cli->args->operand[1];

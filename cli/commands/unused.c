@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reports options that have no effect. That is an error, except in the commands of version 0.1,
- * which accepted them and must keep working in existing scripts: there it is a warning.
+ * Reports options that have no effect. That is an error, except in the commands of the table below.
+ * The check runs after the command, so an error would fail an existing script whose work is done.
  */
 #include "cli/commands/cli.h"
 #include "proto/base/text.h"
@@ -9,7 +9,7 @@
 #include <stdarg.h>
 #include <string.h>
 
-/* The commands of version 0.1. This table never grows. */
+/* The commands that only warn. This table never grows. */
 static const struct {
 	const char *noun, *verbs; /* verbs NULL: the noun has none */
 } lenient[] = {{"alert", " list show ack comment close reopen follow "}, {"apply", NULL},

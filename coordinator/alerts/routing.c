@@ -209,7 +209,7 @@ static void set_channel_traits(const struct translation *t, struct planner_targe
 	enum planner_reach reach = type ? type->reach : REACH_PROGRAM;
 
 	channel->reach = reach;
-	channel->is_pager = reach == REACH_WAKES && type->ignores_grouping;
+	channel->is_pager = reach == REACH_WAKES && type->is_pager;
 	channel->named_kinds = named_kinds;
 	channel->waits = reach != REACH_PROGRAM && !(named_kinds & 1U << ALERT_REGIONAL);
 	channel->address = t->notify ? notify_address(t->notify, channel->name) : 0;

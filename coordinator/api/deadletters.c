@@ -31,7 +31,7 @@ static char *cursor_of(const json_t *letter)
 		member_text(letter, "key"));
 }
 
-/* Also accepts a key alone, the cursor of version 0.1.1. */
+/* Any other text counts as a key, before all sequence numbers. */
 static void read_cursor(const char *text, struct dead_filter *f)
 {
 	size_t digits = text ? strspn(text, "0123456789") : 0;

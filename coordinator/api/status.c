@@ -18,6 +18,7 @@
 #include "coordinator/registry/zones.h"
 #include "coordinator/signon/provider.h"
 #include "coordinator/store/store_clock.h"
+#include "coordinator/store/releases.h"
 #include "coordinator/verdicts/probes/places.h"
 #include "proto/base/version.h"
 #include "quorate/duration.h"
@@ -80,6 +81,23 @@ static json_t *probes_json(struct coordinator *c)
 	json_object_set_new(out, "private", json_integer(private));
 	for (int standing = 0; standing < STANDING_COUNT; standing++)
 		json_object_set_new(out, standing_names[standing], json_integer(n[standing]));
+	return out;
+}
+
+/* Such a probe keeps its seat, because a fleet that is refused would report no outage. */
+static json_t *untested_probes_json(struct coordinator *c)
+{
+	json_t *out = json_array();
+	struct fleet_facts facts;
+
+	for (struct probe *p = NULL; (p = registry_next_probe(c->registry, p));) {
+		fleet_facts(c->fleet, p, &facts);
+		const char *version = releases_untested_probe(facts.software);
+
+		if (version)
+			json_array_append_new(
+				out, json_pack("{s:s, s:s}", "name", p->name, "version", version));
+	}
 	return out;
 }
 
@@ -239,7 +257,7 @@ static void handle_status(struct api_request *r)
 	reach_reply(r,
 		json_pack(
 			"{s:s, s:o, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
-			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o, s:o, s:o, s:o*}",
+			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o, s:o, s:o, s:o, s:o*}",
 			"status", status, "single_sign_on", sign_on_json(c), "version",
 			version_of_build, "unknown_time_zones", zones_unknown(c->registry),
 			"started_at", json_time(c->started_wall_ms), "monitors",
@@ -255,8 +273,8 @@ static void handle_status(struct api_request *r)
 			"bursts_denied", (json_int_t)counts.bursts_denied, "transitions",
 			(json_int_t)counts.transitions, "mass_flip", counts.mass_flip,
 			"shared_places", places_list_all(c->verdicts), "installation",
-			installation_json(), "door_pins", door_pins_json(c), "reloads",
-			reloads_list(c)));
+			installation_json(), "untested_probes", untested_probes_json(c),
+			"door_pins", door_pins_json(c), "reloads", reloads_list(c)));
 }
 
 static const struct route routes[] = {

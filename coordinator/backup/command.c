@@ -82,8 +82,7 @@ static int parse(int argc, char **argv, struct backup_options *o)
 	int option, index = 0;
 
 	while ((option = getopt_long(argc, argv, "c:h", longs, &index)) != -1) {
-		/* This is only a warning, since version 0.1 accepted every option in every
-		 * command. */
+		/* This is only a warning, so that a scheduled backup is still made. */
 		if (option != '?' && !strchr(commands[find(argv[0])].options, option))
 			fprintf(stderr,
 				"quorate-coordinator: warning: --%s has no effect with %s\n",

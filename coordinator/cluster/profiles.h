@@ -2,7 +2,7 @@
 /*
  * Each coordinator keeps a profile in the database: the digests of its settings (settings.h), its
  * reload state, and the offset of its clock from the database's. It serves warnings only.
- * Versions up to 0.8.0 keep none. All functions run in the beat thread.
+ * All functions run in the beat thread.
  */
 #ifndef QUORATE_CLUSTER_PROFILES_H
 #define QUORATE_CLUSTER_PROFILES_H

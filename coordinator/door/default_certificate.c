@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Which certificate a client sees if it requests no particular one. Such clients are plain curl
- * commands, and the heartbeat scripts, logins and probes of versions up to 0.2. They fail when that
+ * commands, also in the scripts of jobs that are still installed. They fail when that
  * certificate changes, so the operator is warned first. An empty file in the state directory
  * records that the door had a public certificate, because --check-config and a restart do not know
  * the former configuration.
@@ -64,9 +64,8 @@ void door_warn_of_change(const struct coordinator_conf *conf)
 		return;
 	if (wants_public(conf))
 		log_warning("door.certificate_changes to=public detail=\"heartbeat scripts from "
-			    "version 0.2 and curl commands with a pin will fail, and so will "
-			    "programs up to version 0.2 that log in, join or enrol with a pin\" "
-			    "hint=\"upgrade the programs, and generate the scripts again\"");
+			    "version 0.2 and curl commands with a pin will fail\" "
+			    "hint=\"generate the scripts again\"");
 	else
 		log_warning(
 			"door.certificate_changes to=self-signed detail=\"heartbeat scripts from "

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * The networks of probes without a pin, which reject the door's own certificate. Such a probe
- * verifies against a certificate authority: it joined while a coordinator of version 0.1 had an
- * operator's certificate, or its file sets `ca`. It cannot be recognized before the handshake. So
- * the door records the network of a probe that has rejected the certificate, and presents the
- * operator's at the next attempt, which follows at once (within a second, for version 0.1).
+ * verifies against a certificate authority: its file sets `ca`, or it has stored no pin. It cannot
+ * be recognized before the handshake. So the door records the network of a probe that has rejected
+ * the certificate, and presents the operator's at the next attempt, which follows at once.
  */
 #include "coordinator/door/internal.h"
 

@@ -127,8 +127,9 @@ struct channel_type {
 	int (*daily_quota)(const void *options);
 	/* Whether the receivers group alerts themselves, and can only take each by itself. NULL: they can take grouped messages. */
 	bool (*is_single)(const void *options);
-	/* Like is_single, but `digest` and `mass_flips: grouped` cause only a warning, because released versions accepted them. */
-	bool ignores_grouping;
+	/* It opens and resolves incidents. This is like is_single, but `digest` and `mass_flips: grouped` cause only a warning, because stored
+	 * channels have them. */
+	bool is_pager;
 	/* Whether the alerts of one wake-up share an incident. NULL: they do not. */
 	bool (*shares_incidents)(const void *options);
 	/* People read the messages, so they include links that acknowledge alerts, and are sent as digests

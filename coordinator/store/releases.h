@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MIT
-/* Which stores each released coordinator reads, so that a newer one can check a downgrade in
- * advance. */
+/* The previous release, which is the oldest one that works beside this one: which stores its
+ * coordinator reads, so that a downgrade can be checked in advance. */
 #ifndef QUORATE_STORE_RELEASES_H
 #define QUORATE_STORE_RELEASES_H
 
 #include <stdbool.h>
-#include <stddef.h>
 
 /* What a store demands of a program, or the most that a release can meet. */
 struct store_level {
@@ -17,12 +16,14 @@ struct release {
 	const char *name;
 	struct store_level reads;
 };
-extern const struct release releases[]; /* the oldest first */
-extern const size_t releases_n;
+extern const struct release previous_release;
 
-/* VERSION may be written as a tag (v0.5.0), a package (0.5.0-1) or a later build
- * (0.5.0+3.gabc1234). NULL: it is unknown. */
+/* VERSION may be written as a tag (v1.2.0), a package (1.2.0-1) or a later build
+ * (1.2.0+3.gabc1234). NULL: it is neither this program nor the previous release. */
 const struct release *releases_find(const char *version);
 bool releases_can_read(const struct release *release, struct store_level demanded);
+/* The version in SOFTWARE, as a probe has announced it, if that is a quorate-probe from before the
+ * previous release; otherwise NULL. SOFTWARE may be NULL. */
+const char *releases_untested_probe(const char *software);
 
 #endif

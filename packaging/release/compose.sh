@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../containers"
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 sed -E -e "s|^( *image: )(quorate-[a-z]+)\$|\\1$REGISTRY/\\2:$(echo "$version" | tr + _)|" \
-    -e '/^ *(pull_policy|build):/d; /^ *# (Only one service builds|The manual of 0.3.0)/d' \
+    -e '/^ *(pull_policy|build):/d; /^ *# Only one service builds/d' \
     -e 's|, which an upgrade of the clone does not touch|, because an upgrade replaces this file|' \
     -e "s|docs/containers.md|${HOMEPAGE%/}/blob/v$version/&|" compose.yml >"$out/compose.yml"
 mkdir "$dir/quorate-compose"

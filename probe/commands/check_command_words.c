@@ -210,7 +210,7 @@ static int read_combination(struct check_command *o)
 	return -1;
 }
 
-/* These are warnings, since version 0.1 accepted such command lines. */
+/* These are warnings, because the exit status is the verdict, on which scripts act. */
 static void warn_of_unused(struct check_command *o)
 {
 	const struct cli_option *option;

@@ -16,8 +16,7 @@ static const json_t *option_of(const json_t *monitor, const char *part, const ch
 	return json_object_get(json_object_get(monitor, part), name);
 }
 
-/* Probes of 0.3.0 and older send such a header and the site's cookies as two lines, which many
- * servers reject. */
+/* A monitor that states its cookies sends only those, unless it asks for the site's too. */
 static bool has_cookie_header(const json_t *monitor)
 {
 	const char *name;

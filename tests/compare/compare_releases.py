@@ -108,12 +108,11 @@ class Comparison:
 
 
 def main() -> bool:
-    released = dict(row.split() for row in rows_of(HERE.parent / "released"))
-    versions = list(released)[list(released).index("0.5.0"):]
+    version, commit = rows_of(HERE.parent / "released")[-1].split()
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="this tree's build of tests/whole")
     parser.add_argument("files", nargs="*", type=Path, help="histories to play instead of random ones")
-    parser.add_argument("--with", dest="version", choices=versions, default=versions[-1])
+    parser.add_argument("--with", dest="commit", help="a later commit to compare with, instead of the previous release")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--histories", type=int, default=100)
     parser.add_argument("--record", action="store_true", help="write the release's pages into the source tree")
@@ -125,8 +124,8 @@ def main() -> bool:
         (OUTPUT / "histories").mkdir(parents=True, exist_ok=True)
         for history in histories:
             (OUTPUT / "histories" / history.name).write_text(history.text)
-    old = released_pages(args.version, released[args.version], histories, args.record)
-    comparison = Comparison(args.version)
+    old = released_pages(args.commit or version, args.commit or commit, histories, args.record)
+    comparison = Comparison(args.commit or version)
     for played in zip(histories, old, play_all(args.program, histories)):
         comparison.add(*played)
     comparison.summarize()

@@ -12,7 +12,7 @@ PACKAGES_apprise := apprise
 PACKAGES_node := nodejs
 PACKAGES_spreadsheet := gnumeric
 
-.PHONY: e2e released released-all cluster mutants cluster-mutants
+.PHONY: e2e released cluster mutants cluster-mutants
 
 # Each test declares its needs, and tests/e2e/needs.py has the targets that provide them.
 RUN_E2E = BUILD=$(BUILD) WEB=$(WEB) $(PYTHON) tests/e2e/run.py
@@ -21,13 +21,13 @@ e2e: all | build/deps/check
 	+$(Q)targets=$$($(RUN_E2E) --prerequisites $(CHOSEN)) && { [ -z "$$targets" ] || $(MAKE) --silent $$targets; }
 	$(Q)$(RUN_E2E) $(CHOSEN)
 
+$(BUILD)/tests/e2e/quorate-coordinator: $(call obj,coordinator/main.c tests/e2e/next_coordinator.c) | $(SHARED)
+	$(call link,$^ $(USE_SHARED))
 $(BUILD)/tests/e2e/decode_results: $(BUILD)/obj/tests/e2e/decode_results.o $(call lib,proto)
 	$(call link,$^)
 
 released: | build/deps/build
 	+$(Q)MAKE="$(MAKE)" sh tests/systems/released.sh
-released-all: | build/deps/build
-	+$(Q)MAKE="$(MAKE)" FULL=1 sh tests/systems/released.sh
 
 # The packages of web frameworks, a generated client, the SDKs of notification providers, and an OpenID provider.
 # Node.js may come from elsewhere than Debian.

@@ -7,8 +7,8 @@ from typing import NamedTuple, TypeVar
 from lab import BUILD, ROOT, read
 
 LIMIT_S = 600  # ends a test that hangs; it says nothing about speed
-SETS = ("check", "e2e", "services", "slow", "released", "long", "bounds")
-FURTHER_SETS = {"idle": "bounds", "slow": "slow", "released": "released", "older": "released"}
+SETS = ("check", "e2e", "services", "slow", "long", "bounds")
+FURTHER_SETS = {"idle": "bounds", "slow": "slow"}
 
 Function = TypeVar("Function", bound=Callable[..., None])
 
@@ -72,18 +72,18 @@ NEEDS = {
     "manual": Need("the manual as a site", "manual", "build/manual/index.html"),
     "current_postgresql": Need("a current PostgreSQL, which micromamba installs", "build/postgresql/bin/postgres", "build/postgresql/bin/postgres"),
     "uml": Need("User-Mode Linux", "build/deps/long"),
-    "released": Need("the newest released version, or all with FULL=1", "released", "build/released"),
-    "older": Need("older released versions, which CI does not build", "released-all", "build/released"),
+    "released": Need("the previous release", "released", "build/released"),
     "deb": Need("the Debian packages", "deb", "build/deb"),
     "static": Need("the static programs for this machine", "static", "build/static"),
     "images": Need("the container images", "images", "build/images"),
-    "docker": Need("a guest system with Docker, and the images of 0.3.0", "docker-host", "build/docker/.done"),
+    "docker": Need("a guest system with Docker", "docker-host", "build/docker/.done"),
     "candidate": Need("a release of this tree, and hosts that install it", "candidate-hosts", "build/candidate/build/release"),
     "hosts": Need("the root file system of a bare host", "hosts", "build/hosts/.done"),
     "bare_host": Need("the root file system of a bare host, without packages to install", "build/hosts/.done", "build/hosts/.done"),
     "mutants": Need("coordinators with deliberate mistakes", "mutants", os.path.join(BUILD, "mutants")),
     "store_tests": built("the unit tests of the store", "tests/unit/store_conformance_test", "tests/unit/store_postgres_test"),
     "rebinding_test": built("the unit test of DNS rebinding", "tests/unit/rebinding_test"),
+    "next": built("a coordinator with the stored fields of a later release", "tests/e2e/quorate-coordinator"),
     "decoder": built("the coordinator's decoder of results", "tests/e2e/decode_results"),
     "played_probes": built("the benchmark's simulated probes", "tests/bench/played_probes", "tests/bench/turns.so"),
     # These only choose sets.
@@ -113,7 +113,7 @@ class Declaration(NamedTuple):
         else:
             ordinary = "check" if self.check else "e2e"
         further = [FURTHER_SETS[need] for need in self.needs if need in FURTHER_SETS]
-        is_left_out = {"slow", "older"} & set(self.needs) and os.environ.get("FULL") != "1"
+        is_left_out = "slow" in self.needs and os.environ.get("FULL") != "1"
         return further if is_left_out else [ordinary, *further]
 
     def prerequisites(self) -> list[str]:

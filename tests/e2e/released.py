@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Released versions, beside the current one: their programs (`make released`), and what tests/released-interface says of them."""
+"""The programs of the previous release (`make released`), and what tests/released-interface has of each release."""
 import json
 import os
 import re
@@ -32,43 +32,30 @@ class Programs:
 NOW = Programs(BUILD)
 
 
-class Released(Programs):
-    """A released version."""
-
-    def __init__(self, version: str) -> None:
-        super().__init__(os.path.join(ROOT, "build/released", version))
-        self.interface = os.path.join(ROOT, "tests/released-interface", version)
-        if os.path.exists(missing := os.path.join(self.folder, "missing")):
-            raise Skip(read(missing).strip())
-        if not os.path.exists(os.path.join(self.folder, ".done")):
-            raise Failure(f'{version} is not built: a test needs "released" for the newest version, and "older" for the others')
-
-    def offers(self, program: str) -> dict[str, dict[str, Any]]:
-        """What PROGRAM of this version offered."""
-        found: dict[str, dict[str, Any]] = json.loads(read(os.path.join(self.interface, program + ".json")))
-        return found
-
-
 def versions() -> list[str]:
     """The names of all released versions, the oldest first."""
     lines = read(os.path.join(ROOT, "tests/released")).splitlines()
     return [line.split()[0] for line in lines if line and not line.startswith("#")]
 
 
-def built_versions() -> list[str]:
-    """The versions whose programs `make released` builds, the oldest first."""
-    return versions() if os.environ.get("FULL") == "1" else versions()[-1:]
+PREVIOUS = versions()[-1]
 
 
-def has_option(version: str, option: str) -> bool:
-    return f"monitors.yml {option}" in json.loads(read(os.path.join(ROOT, "tests/released-interface", version, "quorate-coordinator.json")))
+class Released(Programs):
+    """The previous release."""
 
+    def __init__(self) -> None:
+        super().__init__(os.path.join(ROOT, "build/released", PREVIOUS))
+        self.interface = os.path.join(ROOT, "tests/released-interface", PREVIOUS)
+        if os.path.exists(missing := os.path.join(self.folder, "missing")):
+            raise Skip(read(missing).strip())
+        if not os.path.exists(os.path.join(self.folder, ".done")):
+            raise Failure(f'{PREVIOUS} is not built: the test needs "released"')
 
-def each_version(lab: Lab, test: Callable[[Lab, str], None], without: str | None = None) -> None:
-    """Runs TEST, which needs a version's programs, for the newest version, or with FULL=1 for all.
-    With WITHOUT, it chooses among the versions that lack this monitor option, and the test needs "older"."""
-    chosen = [version for version in versions() if not (without and has_option(version, without))]
-    run_each(lab, test, chosen if os.environ.get("FULL") == "1" else chosen[-1:])
+    def offers(self, program: str) -> dict[str, dict[str, Any]]:
+        """What PROGRAM of this version offered."""
+        found: dict[str, dict[str, Any]] = json.loads(read(os.path.join(self.interface, program + ".json")))
+        return found
 
 
 def each_record(lab: Lab, test: Callable[[Lab, str], None]) -> None:

@@ -68,12 +68,11 @@ def test_ansible_review(lab: Lab) -> None:
     for path, *versions, discard, refused in CASES:
         installed, written, new = (json.dumps(v) if isinstance(v, dict) else v for v in versions)
         found = {"files": {path: {"installed": installed, "written": written}}, "directory": "/copies"}
-        for origin, expected in (("recorded" if written else "operator", refused), ("unrecorded", "")):
-            result = review([{"path": path, "secret": new}], {**found, "origin": origin}, discard, "discard", "host")
-            what = f"{installed} -> {new} ({origin}): {result}"
-            equal(bool(result["errors"]), bool(expected), what)
-            check(not expected or f"lacks: {expected}." in result["errors"][0] or f"is {expected}," in result["errors"][0], what)
-            check(HOOK not in str(result), what)
+        result = review([{"path": path, "secret": new}], found, discard, "discard", "host")
+        what = f"{installed} -> {new}: {result}"
+        equal(bool(result["errors"]), bool(refused), what)
+        check(not refused or f"lacks: {refused}." in result["errors"][0] or f"is {refused}," in result["errors"][0], what)
+        check(HOOK not in str(result), what)
 
 
 class Local:
@@ -169,7 +168,7 @@ def test_ansible_wake_after(lab: Lab) -> None:
 
 @needs("netns", "root", "peers", "slow", seconds=40)
 def test_ansible_adopt_probe(lab: Lab) -> None:
-    """An adopted probe keeps its operator's drop-in and password file. One that release 0.3.0 configured needs no change of the inventory."""
+    """An adopted probe keeps its operator's drop-in and password file. A host that has lost its record is adopted again."""
     host = Local(lab, "probe")
     theirs = {EGRESS: "[Service]\nIPAddressDeny=any\n", "/etc/quorate/proxy.password": lab.secret("password-of-the-operator")}
     os.makedirs(os.path.dirname(EGRESS))
@@ -185,7 +184,7 @@ def test_ansible_adopt_probe(lab: Lab) -> None:
     equal(({path: read(path) for path in theirs}, host.copies()), (theirs, [original]), "the operator's files, and the copies")
 
     managed = read(PROBE)
-    shutil.rmtree(host.directory)  # as release 0.3.0 leaves a host
+    shutil.rmtree(host.directory)
     for path in theirs:
         os.unlink(path)
     equal((host.play(**allow).sum("changed"), host.copies()), (0, []), "changes and copies on a host without a record")
@@ -194,9 +193,7 @@ def test_ansible_adopt_probe(lab: Lab) -> None:
     shows(host.play(settings={"per_second": 6}, egress=["10.77.0.0/16"], **allow), "~ per_second")
 
     shutil.rmtree(host.directory)
-    before = {read(PROBE), read(EGRESS)}
-    shows(host.play(), "- allow", "- per_second")
-    equal((yaml.safe_load(read(PROBE)), os.path.exists(EGRESS), set(host.copies())), ({}, False, before), "variables removed without a record")
+    host.play(refused="the inventory lacks: allow, per_second.")
 
 
 class QuickStart(Fleet):

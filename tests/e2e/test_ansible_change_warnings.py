@@ -4,7 +4,7 @@ import os
 import shutil
 from typing import Any
 
-from lab import BUILD, ROOT, Lab, check, equal, free_port, write
+from lab import BUILD, ROOT, Lab, check, equal, free_port
 from needs import needs
 from peers import Receiver
 from playbook import local
@@ -13,13 +13,6 @@ from test_ansible_modules import MONITOR, coordinator_and_ways, outcome
 APPLY, SECRET = "quorate.quorate.apply", "quorate.quorate.secret"
 PATH = f"{BUILD}:{os.environ['PATH']}"
 # Stands in for a version without --no-wait.
-OLDER = f"""#!/bin/sh
-case "$*" in
-*--no-wait*) echo "quorate: unknown option --no-wait" >&2; exit 2;;
-*--help*) {BUILD}/quorate "$@" | grep -v -e --no-wait;;
-*) exec {BUILD}/quorate "$@";;
-esac
-"""
 
 
 def run(lab: Lab, tasks: list[tuple[str, dict[str, Any]]], *options: str, path: str = PATH) -> list[dict[str, Any]]:
@@ -67,7 +60,7 @@ def test_ansible_change_warnings(lab: Lab) -> None:
 
 @needs("slow", seconds=20)
 def test_ansible_no_false_warnings(lab: Lab) -> None:
-    """The example's monitors get no warning once probes vote. A monitor that is down is left to the end of the playbook. An older program works."""
+    """The example's monitors get no warning once probes vote. A monitor that is down is left to the end of the playbook."""
     c = lab.coordinator(channels=[Receiver(lab).channel]).start()
     socket = {"url": "unix:" + c.conf["api"]["socket"], "api_key": c.api.key}
     lab.regions(c, ["tokyo"])
@@ -79,6 +72,3 @@ def test_ansible_no_false_warnings(lab: Lab) -> None:
         return APPLY, {"objects": {"monitors": [{"name": name, "tcp": f"127.0.0.1:{free_port()}"}]}, **socket}
 
     warns(run(lab, [closed("down")])[0])
-    os.makedirs(lab.file("older"))
-    write(lab.file("older", "quorate"), OLDER, 0o755)
-    equal(outcome(run(lab, [closed("by an older program")], path=f"{lab.file('older')}:{PATH}")), ["changed"], "without --no-wait")

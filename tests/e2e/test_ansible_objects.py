@@ -12,7 +12,7 @@ import subprocess
 from lab import BUILD, ROOT, Api, Lab, check, equal, read, write
 from needs import needs
 from playbook import Recap, environment, local
-from released import NOW, Released, each_version
+from released import NOW, Released
 from test_ansible_modules import coordinator_and_ways, outcome, says
 from test_apply import KINDS, ROWS, whole_file
 
@@ -292,8 +292,8 @@ def test_ansible_files(lab: Lab) -> None:
 
 @needs("released", "slow", seconds=40, limit=3600)
 def test_ansible_files_released(lab: Lab) -> None:
-    """The same with the programs of each released version."""
-    each_version(lab, lambda own, version: register_files(own, Released(version)))
+    """The same with the programs of the previous release."""
+    register_files(lab, Released())
 
 
 @needs("slow", seconds=10)

@@ -6,7 +6,7 @@ from fleet import Fleet
 from lab import Lab, equal
 from needs import needs
 from playbook import install
-from released import Released, each_version
+from released import Released
 
 
 def deploy(fleet: Fleet, released: Released) -> None:
@@ -29,8 +29,10 @@ def upgrade(fleet: Fleet) -> None:
     fleet.check_versions("+1")
 
 
-def upgrade_during_outage(lab: Lab, version: str) -> None:
-    released = Released(version)
+@needs("netns", "root", "peers", "released", "hosts", "by_name", limit=7200)
+def test_ansible_released(lab: Lab) -> None:
+    """A fleet of the previous release is upgraded during an outage: its alert goes on, and ends with the outage. What was set stays set."""
+    released = Released()
     fleet = Fleet(lab)
     deploy(fleet, released)
     fleet.coordinator.sh("quorate monitor pause 'way out'")
@@ -42,9 +44,3 @@ def upgrade_during_outage(lab: Lab, version: str) -> None:
     fleet.receiver.wait("its end", timeout=60, type="alert.closed", kind="down")
     equal([(d.type, d.alert["case"]) for d in fleet.receiver.messages()],
           [(t, opened.alert["case"]) for t in ("alert.opened", "alert.closed")], "all messages")
-
-
-@needs("netns", "root", "peers", "released", "hosts", "by_name", limit=7200)
-def test_ansible_released(lab: Lab) -> None:
-    """A fleet of each released version is upgraded during an outage: its alert goes on, and ends with the outage. What was set stays set."""
-    each_version(lab, upgrade_during_outage)

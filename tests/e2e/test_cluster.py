@@ -14,7 +14,7 @@ from lab import Coordinator, Lab, Probe, check, equal, free_port, read, wait_for
 from needs import needs
 from peers import Receiver, Site, without_promotions
 from postgresql import Postgresql
-from released import NOW, Programs, Released, each_version, joined
+from released import NOW, Programs, Released, joined
 from test_join import Joined, add
 from test_postgresql import coordinator_on
 
@@ -118,26 +118,23 @@ def test_cluster_fails_over(lab: Lab) -> None:
 
 @needs("netns", "root", "servers", "released", "idle", seconds=60)
 def test_cluster_released_probes(lab: Lab) -> None:
-    """Probes of each released version find the coordinator that took over, and the outage of that moment is told once."""
-    def test(lab: Lab, version: str) -> None:
-        receiver, shop = Receiver(lab, f"ops-{version}"), Site(lab, f"shop-{version}")
-        pair = Pair(lab, channels=[receiver.channel])
-        lab.regions(pair.first)
-        joined(lab, pair.first, NOW, Released(version))
-        monitor = lab.monitor(pair.first, "shop", "http", shop.url)
-        lab.wait_state(pair.first, monitor, "up", 60)
-        wait_for(lambda: works(pair.first, monitor, "up"), "the first coordinator to judge", 40)
-        shop.down()
-        began = time.monotonic()
-        pair.first.kill()
-        judged(f"kill -9, by probes of {version}", began, pair.second, monitor, "down")
-        receiver.wait("the alert", 30, type="alert.opened")
-        shop.up()
-        receiver.wait("its end", 60, type="alert.closed")
-        told = Counter(d.type for d in without_promotions(receiver.messages()))
-        equal(told, Counter({"alert.opened": 1, "alert.closed": 1}), "what was told")
-
-    each_version(lab, test)
+    """Probes of the previous release find the coordinator that took over, and the outage of that moment is told once."""
+    receiver, shop = Receiver(lab, "ops"), Site(lab, "shop")
+    pair = Pair(lab, channels=[receiver.channel])
+    lab.regions(pair.first)
+    joined(lab, pair.first, NOW, Released())
+    monitor = lab.monitor(pair.first, "shop", "http", shop.url)
+    lab.wait_state(pair.first, monitor, "up", 60)
+    wait_for(lambda: works(pair.first, monitor, "up"), "the first coordinator to judge", 40)
+    shop.down()
+    began = time.monotonic()
+    pair.first.kill()
+    judged("kill -9, by probes of the previous release", began, pair.second, monitor, "down")
+    receiver.wait("the alert", 30, type="alert.opened")
+    shop.up()
+    receiver.wait("its end", 60, type="alert.closed")
+    told = Counter(d.type for d in without_promotions(receiver.messages()))
+    equal(told, Counter({"alert.opened": 1, "alert.closed": 1}), "what was told")
 
 
 class Hung:

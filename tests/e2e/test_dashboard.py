@@ -244,7 +244,7 @@ def test_dashboard_customer(lab: Lab) -> None:
     look(browser, "customer")
     shown = {"/": "予約フォーム", "/alerts": cases["sakura"], f"/alerts/{cases['sakura']}": "予約フォーム", f"/monitors/{own}": "お客様のチャネルには届きません", "/probes": "プローブ",
              "/reports": "予約フォーム", "/settings/organizations": "sakura", "/settings/channels": "お客様のチャネル",
-             "/settings/routes": "まだ誰にも通知されません", "/settings/on-call": "当番表はまだありません",
+             "/notifications": "まだ誰にも通知されません", "/settings/on-call": "当番表はまだありません",
              "/settings/maintenance": "計画はありません", "/new": "editor 以上のロール",
              f"/alerts/{cases['nordwind']}": "見つかりません", f"/monitors/{foreign}": "見つかりません"}
     for path, words in shown.items():

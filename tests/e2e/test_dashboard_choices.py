@@ -94,8 +94,8 @@ def test_dashboard_every_choice(lab: Lab) -> None:
         ("/settings/status-pages?edit=public", lambda: must("PUT", f"{V1}/status-pages/public", page), "Email channel"),
         (f"/settings/maintenance?edit={maintenance}", lambda: must("PUT", f"{V1}/maintenances/{maintenance}", window), "Monitors"),
         ("/settings/contacts?org=acme&list=people&edit=acme-anna", restore_receivers, "Other channels"),
-        ("/settings/routes?org=acme&list=groups&edit=team", restore_receivers, "Members"),
-        ("/settings/routes?org=acme&list=routes&edit=all", restore_receivers, "Notify"),
+        ("/notifications?org=acme&list=groups&edit=team", restore_receivers, "Members"),
+        ("/notifications?org=acme&list=routes&edit=all", restore_receivers, "Notify"),
         ("/settings/on-call?org=acme&list=rotas&edit=weekly", restore_receivers, "Members, in the order of their turns"),
     ):
         labels = take_each(browser, path, restore)

@@ -46,7 +46,7 @@ def prepare(c: Coordinator) -> list[Editor]:
     return [
         Editor(f"/monitors/{shop}/edit", "Name", "store", f"/monitors/{shop}", (), "name", "interval", "30s"),
         Editor("/settings/channels?list=channels&edit=ops", "Text template", "Help", RECEIVERS, ("channels", 0), "text", "language", "ja"),
-        Editor("/settings/routes?list=routes&edit=all", "Name", "Every alert", RECEIVERS, ("routes", 0), "title", "to", ["ops", "dev"]),
+        Editor("/notifications?list=routes&edit=all", "Name", "Every alert", RECEIVERS, ("routes", 0), "title", "to", ["ops", "dev"]),
         Editor("/settings/on-call?list=rotas&edit=week", "Handover time", "08:30", RECEIVERS, ("rotas", 0), "at", "zone", "Asia/Tokyo"),
         Editor("/settings/contacts?list=people&edit=mai", "Name", "Mai Ito", RECEIVERS, ("people", 0), "title", "email", "ito@example.com"),
         Editor("/settings/contacts?list=senders&edit=email", "Sender address", "noc@example.com", RECEIVERS, ("senders", 0), "from", "language", "ja"),
@@ -57,7 +57,7 @@ def prepare(c: Coordinator) -> list[Editor]:
         Editor("/settings/organizations?edit=default", "Name", "We", "/organizations/default", (), "title", "language", "ja"),
         Editor(f"/new?from={shop}", "Name", "second shop"),
         Editor("/settings/channels?list=channels", "Name", "chat"),
-        Editor("/settings/routes?list=groups", "Name", "night"),
+        Editor("/notifications?list=groups", "Name", "night"),
         Editor("/reports/exclusions?new=1", "Reason", "power cut"),
         Editor("/reports/seals?new=1", "Note", "audited"),
         Editor("/settings/regions?new=1", "Name", "osaka"),
@@ -193,7 +193,7 @@ def test_dashboard_conflicts(lab: Lab) -> None:
     def names(kind: str) -> list[str]:
         return [x["name"] for x in c.api.must("GET", V1 + RECEIVERS)[kind]]
 
-    go(browser, "/settings/routes?list=routes&edit=all")
+    go(browser, "/notifications?list=routes&edit=all")
     enter(browser, "Name", "mine")
     change(c, RECEIVERS, lambda r: (r["channels"].pop(), r["routes"].insert(0, {"name": "first", "to": ["dev"]})))
     press(browser, "Save")
@@ -214,7 +214,7 @@ def test_dashboard_conflicts(lab: Lab) -> None:
     press(browser, "Remove", row="dev")
     browser.wait_text(".toast", "dev is the only member of “week”.")
 
-    go(browser, "/settings/routes?list=routes&edit=all")
+    go(browser, "/notifications?list=routes&edit=all")
     enter(browser, "Name", "discarded")
     change(c, RECEIVERS, lambda r: r["routes"][0].update(after="7m"))
     press(browser, "Save")

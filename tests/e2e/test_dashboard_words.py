@@ -9,12 +9,12 @@ from lab import ROOT, Lab, check, equal, free_port, wait_for
 from needs import needs
 from test_dashboard import log_in, look, speak
 
-# Each released address, and the entries that are marked on its page, from the main navigation down.
+# Each address, and the entries that are marked on its page, from the main navigation down.
 PLACES = {
     "/regions": "Regions",
     "/settings": "Settings › Users",
     "/settings/channels": "Notifications › Channels",
-    "/settings/routes": "Notifications › Who is notified",
+    "/notifications": "Notifications › Who is notified",
     "/settings/on-call": "Notifications › Schedules",
     "/settings/contacts": "Notifications › People",
     "/settings/maintenance": "Maintenance",

@@ -8,7 +8,7 @@ from lab import Lab, check, equal, free_port, wait_for
 from needs import needs
 from old_state import OldState
 from peers import Site, run
-from released import NOW, Released, each_version, versions
+from released import NOW, Released
 from test_check import Checks
 from test_join import Joined
 
@@ -38,7 +38,7 @@ CASES = [("20", FOLLOW, "ok"), ("21", FOLLOW, TOO_MANY), ("door", FOLLOW, "ok"),
          ("20", step(), "ok"), ("21", step(), TOO_MANY), ("20", step(follow=True), "ok"), ("6", step(follow=5), TOO_MANY)]
 
 
-def run_cases(lab, programs, journeys=True, sees_new_cookies=True):
+def run_cases(lab, programs):
     """A probe of PROGRAMS checks the cases for the current coordinator."""
     site, door = Site(lab, rules=RULES), f"127.0.0.1:{free_port()}"
     c = lab.coordinator(door={"listen": door, "addresses": [door]}).start()
@@ -47,11 +47,9 @@ def run_cases(lab, programs, journeys=True, sees_new_cookies=True):
     equal(probe.join(lab.secret(lab.cli(c, "probe", "add", probe.name, "--region", "tokyo").stdout.strip()) + "\n").returncode, 0, "the probe joins")
     probe.token()
     lab.wait_connected(c, probe.start())
-    cases = [(path, options, reason if sees_new_cookies or path not in ("cookie", "endless") else LOOP)
-             for path, options, reason in CASES if journeys or "steps" not in options]
     ids = [c.api.must("POST", MONITORS, {"name": str(i), "type": "http", "target": site.url + path, "interval": "10s", **options})["id"]
-           for i, (path, options, _) in enumerate(cases)]
-    for id, (path, options, reason) in zip(ids, cases):
+           for i, (path, options, _) in enumerate(CASES)]
+    for id, (path, options, reason) in zip(ids, CASES):
         equal(wait_for(lambda: c.api.items(f"{MONITORS}/{id}/results"), "a result", 60)[-1].get("reason", "ok"), reason, f"/{path} with {options}")
 
 
@@ -63,13 +61,8 @@ def test_follow(lab: Lab) -> None:
 
 @needs("peers", "released", seconds=40)
 def test_follow_released_probes(lab: Lab) -> None:
-    """Probes of every released version give the same results, but the oldest call any redirect to the same URL a loop, whatever cookie it sets."""
-    def test(lab: Lab, version: str) -> None:
-        released = Released(version)
-        run_cases(lab, released, "journey" in released.offers("quorate-coordinator")["monitors.yml type"]["names"],
-                  sees_new_cookies=version not in {"0.1.0"})
-
-    each_version(lab, test)
+    """Probes of the previous release give the same results."""
+    run_cases(lab, Released())
 
 
 def meaning(c):
@@ -86,7 +79,7 @@ def add(c, **monitors):
 @needs("released")
 def test_follow_stored(lab: Lab) -> None:
     """Monitors that 0.3.0 has stored keep their meaning in an upgrade, an export, an edit and a rollback, and `--follow` can be turned off again."""
-    released = Released(versions()[-1])
+    released = Released()
     c = lab.coordinator(**OldState(lab, "follow-0.3.0").conf).start(60)  # old=FOLLOW, old_step=step(), switched={}
     add(c, new=FOLLOW, new_step=step(), five=step(follow=5), plain={**FOLLOW, "request": {"cookies": False}})
     wanted = {"old": (5, False), "old_step": 5, "switched": (0, False), "new": (20, True), "new_step": 20, "five": 5, "plain": (20, False)}

@@ -17,7 +17,7 @@ from needs import needs
 from peers import Network, Nginx, Receiver, certificates, port_open, run, server
 from playbook import Recap, playbook
 from published import debian_packages, release
-from released import Released, versions
+from released import Released
 from test_hosts_manual import HERE, SITES, as_user, block, bring_packages, furnish
 from test_hosts_upgrade import OnSqlite, check_running, version_in
 from test_pages import COORDINATOR, PROBE
@@ -120,7 +120,7 @@ class Journey(World):
 
     def __init__(self, lab: Lab) -> None:
         super().__init__(lab, {**PUBLIC, **INTRANET})
-        earlier = os.path.join(Released(versions()[-1]).folder, "packages")
+        earlier = os.path.join(Released().folder, "packages")
         self.old, self.new = version_in(earlier), version_in(os.path.join(ROOT, "build/deb"))
         self.server = Host(lab, self.network, "coordinator")
         self.manual = OnSqlite(self.server)

@@ -11,7 +11,7 @@ from needs import needs
 from peers import Network, Nginx, Receiver, certificates, run, server
 from postgresql import Postgresql
 from published import debian_packages, release
-from released import Released, versions
+from released import Released
 from test_hosts_manual import HERE, PUBLIC, as_user, block, furnish
 from test_pages import COORDINATOR
 from test_rollback import follow_manual
@@ -114,7 +114,7 @@ class OnPostgresql(OnSqlite):
 
 
 def upgrade_during_outage(lab: Lab, postgresql: bool) -> None:
-    earlier = os.path.join(Released(versions()[-1]).folder, "packages")
+    earlier = os.path.join(Released().folder, "packages")
     old, new = version_in(earlier), version_in(os.path.join(ROOT, "build/deb"))
     network = Network(lab)
     run("ip", "address", "add", f"{PUBLIC}/32", "dev", "lo")
@@ -142,11 +142,9 @@ def upgrade_during_outage(lab: Lab, postgresql: bool) -> None:
     monitors = {"shop": "down", "job": "paused"}
     check_running(host, new, monitors)
     equal(open_cases(host), [case], "open alerts after the upgrade")
-    host.sh("quorate monitor pause job --reason retired")  # 0.3.0 would misread a second pause, so it does not start on this state
     host.sh("quorate monitor add later --heartbeat 1d && quorate monitor pause later")
 
     is_earlier = manual.roll_back(old)
-    check(is_earlier or not old.startswith("0.3."), "0.3.0 has no copy of the database")
     check_running(host, old, monitors if is_earlier else {**monitors, "later": "paused"})
     equal(open_cases(host), [case], "open alerts after the rollback")
 

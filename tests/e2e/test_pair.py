@@ -5,7 +5,7 @@ from lab import Lab, check, equal, wait_for
 from needs import needs
 from pair_from_memory import FromMemory
 from pair_judge import LONG_WAIT, STAGES, V1, Maintenance, Trial, drain, restart_database
-from released import NOW, Released, versions
+from released import NOW, Released
 
 IN_CI = ("netns", "root", "servers", "idle")
 SLOW = (*IN_CI, "slow")
@@ -127,7 +127,7 @@ def test_pair_reboots(lab: Lab) -> None:
 @needs("netns", "root", "servers", "released", "slow", seconds=40)
 def test_pair_rolling_upgrade(lab: Lab) -> None:
     """The newest release and this version take over from each other, in both directions. The rolling upgrade wakes nobody."""
-    routine = Maintenance(lab, Released(versions()[-1]))
+    routine = Maintenance(lab, Released())
     pair = routine.pair
     old, new = pair.all
     watcher, laboratory.watcher = laboratory.watcher, None  # a standby forwards the responses of the other version

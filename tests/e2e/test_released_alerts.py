@@ -131,7 +131,7 @@ def test_write_open_alerts(lab: Lab) -> None:
     """Lets the newest released coordinator write its sample for released_alerts."""
     sample = sample_of(versions()[-1])
     check(not os.path.exists(sample), f"{sample} exists, and stays as it is")
-    released, world = Released(versions()[-1]), World(lab, {})
+    released, world = Released(), World(lab, {})
     c, names = world.coordinator, [*REGIONS, LOST]
     world.healthy = {"changed"}  # its first value is the accepted one
     world.start(released, BEGIN)

@@ -277,7 +277,7 @@ def each_sample(lab: Lab, name: str, writer: Callable[[Lab, Released, str], None
         sample = os.path.join(ROOT, "tests/released-interface", version, name)
         if os.environ.get("RELEASED") == version and not os.path.exists(sample):
             with Lab(lab.file("writing")) as own:
-                writer(own, Released(version), sample)
+                writer(own, Released(), sample)
         run("tar", "-C", lab.dir, "--no-same-owner", "-xJf", sample)
         test(lab, json.loads(read(lab.file("facts.json"))))
 

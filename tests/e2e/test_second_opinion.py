@@ -7,7 +7,7 @@ from browser import Browser
 from lab import REGIONS, check, equal, wait_for, write
 from needs import needs
 from peers import Network, Receiver, Site
-from released import NOW, Released, versions
+from released import NOW, Released
 from test_dashboard import log_in, look, speak
 from test_faults import ipc
 
@@ -89,7 +89,7 @@ def test_second_opinion(lab):
 @needs("netns", "released")
 def test_second_opinion_released(lab):
     """Probes of the newest released version give second opinions."""
-    Fleet(lab, Released(versions()[-1])).overruled()
+    Fleet(lab, Released()).overruled()
 
 
 @needs("netns", "browser", "slow", seconds=50)

@@ -8,7 +8,7 @@ import os
 from browser import Browser
 from lab import Child, Coordinator, Lab, equal, wait_for
 from needs import needs
-from released import NOW, Released, built_versions
+from released import NOW, Released
 from test_dashboard import log_in
 
 V1 = "/api/v1"
@@ -66,12 +66,12 @@ def test_stream_first_block(lab: Lab) -> None:
 
 @needs("released", seconds=5)
 def test_stream_position_of_follow(lab: Lab) -> None:
-    """`alert follow` of each version prints an alert that opened while it was disconnected, and no earlier one."""
+    """`alert follow` of this version and the previous one prints an alert that opened while it was disconnected, and no earlier one."""
     c = lab.coordinator().start(60)
     open_alert(c, "earlier")
     env = {"QUORATE_URL": f"http://127.0.0.1:{c.port}", "QUORATE_API_KEY": c.api.key}
     followers = [Child(lab, f"follow-{i}", [os.path.join(programs.folder, "quorate"), "alert", "follow", "--count", "1", "-o", "json"], env).start()
-                 for i, programs in enumerate([NOW, *map(Released, built_versions())])]
+                 for i, programs in enumerate([NOW, Released()])]
     wait_for(lambda: all("following" in f.text() for f in followers), "the followers to connect", 30)
     open_alert_unseen(lab, c, "meanwhile")
     wait_for(lambda: not any(f.alive() for f in followers), "an event for each follower", 60)

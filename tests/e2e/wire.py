@@ -69,10 +69,11 @@ class Wire:
             if struct.unpack(">I", reply[:4])[0] == self.id:
                 return json.loads(reply[4:])
 
-    def hello(self, probe, token, boot=None, **capabilities):
+    def hello(self, probe, token, boot=None, software=None, **capabilities):
         """The session, or a failure."""
         self.boot = boot or str(uuid.uuid4())
         answer = self.ask({"type": "hello", "version": 1, "probe": probe, "token": token, "boot": self.boot,
+                           **({"software": software} if software else {}),
                            "capabilities": {"ipv4": True, "icmp": True, "types": ["ping", "tcp", "http", "redirect"],
                                             "allow": ["127.0.0.0/8"], "min_interval_ms": 1000, **capabilities}})
         if answer["type"] != "welcome":

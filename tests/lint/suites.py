@@ -10,9 +10,9 @@ import subprocess
 import sys
 
 NOT_SUITES = {
-    "help", "demo", "demo-run", "deps", "ci-deps", "released-all", "install", "install-system", "uninstall", "clean", "format", "pages", "release", "web-dev",
+    "help", "demo", "demo-run", "deps", "ci-deps", "install", "install-system", "uninstall", "clean", "format", "pages", "release", "web-dev",
     "coverage",  # repeats the suites of CI
-    "check-slow", "check-released",  # with FULL=1, check-e2e and check-services have their tests
+    "check-slow",  # with FULL=1, check-e2e and check-services have its tests
     "manual",  # builds the site that the test manual_site reads
     "mutants",  # builds the programs of cluster-mutants
     "web-check",  # `make lint` runs the same script

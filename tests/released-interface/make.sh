@@ -1,13 +1,13 @@
 #!/bin/sh
-# At a release: writes down what this version offers and stores, into tests/released-interface/VERSION. Every later version is held
+# At a release: writes down what this version offers and stores, into tests/released-interface/VERSION. The next release is held
 # to it (tests/unit/released_*_test.c, tests/e2e/test_released.py). tests/released has to name the version's commit already.
 #
 #   sh tests/released-interface/make.sh VERSION
 #
 # Run it in a checkout of that commit; only tests/ may differ from it.
 #
-# coordinator.yml, probe.yml, monitors.yml and `commands` there are written by hand, and use everything. Copy those of the version
-# before, with the files that they name, and add what is new: the tests name what is missing. Add new kinds of stored objects
+# coordinator.yml, probe.yml, monitors.yml and `commands` there are written by hand, and use everything. Move those of the version
+# before here, with the files that they name, and add what is new: the tests name what is missing. Add new kinds of stored objects
 # and their new fields to FILE or COMMANDS in tests/e2e/test_released_objects.py.
 set -eu
 cd "$(dirname "$0")/../.."
@@ -22,3 +22,6 @@ export RELEASED="$version"
 for program in cli coordinator probe; do make unit T=released_${program}_test; done
 # The released programs write these samples; one that is there stays as it is.
 make e2e TEST="released_state released_objects released_objects_postgresql"
+# Of earlier releases, only the stored data is still promised.
+find tests/released-interface/*/ -type f ! -name '*.tar.xz' ! -path "*/$version/*" -delete
+sed -i '/^#/!d' tests/released-interface/intended

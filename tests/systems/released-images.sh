@@ -1,6 +1,6 @@
 #!/bin/sh
 # usage: released-images.sh VERSION     builds the images of a released version from its packages and with its own scripts, into
-# build/released/VERSION/images/. It needs `tests/systems/released.sh --packages VERSION` first. A second run does nothing.
+# build/released/VERSION/images/. It needs `tests/systems/released.sh --packages` first. A second run does nothing.
 set -eu
 cd "$(dirname "$0")/../.."
 version=$1 folder=$PWD/build/released/$1

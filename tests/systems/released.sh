@@ -1,19 +1,14 @@
 #!/bin/sh
-# Builds the programs of versions that tests/released names, into build/released/VERSION, for the tests that run them
-# beside the current ones. A second run does nothing. Where the history does not reach back to a version (a shallow clone, an
-# unpacked archive) build/released/VERSION/missing says so, and those tests report that they were skipped.
+# Builds the programs of the previous release, the last one in tests/released, into build/released/VERSION, for the tests that run them
+# beside the current ones. A second run does nothing. Where the history does not reach back to it (a shallow clone, an unpacked
+# archive) build/released/VERSION/missing says so, and those tests report that they were skipped.
 #
 #   make released          (MAKE=…: the make that called, whose jobs are shared)
 #
-# It builds the newest version, or all with FULL=1.
-#
 # With --packages, it also builds what operators installed then: the version's packages, in build/released/VERSION/packages/, and its
-# Ansible collection, in build/released/VERSION/ansible/. A version after --packages limits the run to that version.
+# Ansible collection, in build/released/VERSION/ansible/.
 set -eu
 cd "$(dirname "$0")/../.."
-
-all() { awk '/^[^#]/ { print $1 }' tests/released; }
-wanted() { if [ "${FULL:-}" = 1 ]; then all; else all | tail -n 1; fi; }
 
 mkdir -p build/released
 exec 9>build/released/.lock && flock 9 # two makes may want them at once
@@ -21,11 +16,7 @@ exec 9>build/released/.lock && flock 9 # two makes may want them at once
 # These programs are only counterparts, so they are built as cheaply as possible: without optimization, the dashboard and
 # quorate-browser. The settings of the calling make (sanitizers, compiler, -Werror) do not apply to them.
 compile() { # FOLDER
-    unity="-f $PWD/tests/unity/unity.mk QUICK="
-    [ ! -e "$1/source/tests/unity" ] || unity=QUICK=1
-    [ -e "$1/source/cli" ] || unity= # before 0.2.0, the command line and the coordinator shared directories
-    # shellcheck disable=SC2086
-    "${MAKE:-make}" -C "$1/source" $unity -f Makefile BUILD=build SANITIZE= CC=gcc CI= T= TEST= CFLAGS=-O0 HARDEN=-fPIE WEB=0 \
+    "${MAKE:-make}" -C "$1/source" QUICK=1 BUILD=build SANITIZE= CC=gcc CI= T= TEST= CFLAGS=-O0 HARDEN=-fPIE WEB=0 \
         build/quorate build/quorate-probe build/quorate-coordinator >"$1/log" 2>&1 ||
         { tail -20 "$1/log" >&2; echo "tests/systems/released.sh: $1/log has the rest" >&2; return 1; }
 }
@@ -62,7 +53,6 @@ package() { # VERSION COMMIT FOLDER
     echo "  MAKE  $3/packages"
     rm -rf "$3/source" "$3/ansible" "$3/packages"
     unpack "$2" "$3/source"
-    # The commit's own Makefile knows its scripts, and the version that operators saw: 0.1.1 calls itself 0.1.0, and 0.2.1 0.2.0.
     "${MAKE:-make}" -C "$3/source" SANITIZE= QUICK= CI= ARCH="$(dpkg --print-architecture)" deb >"$3/log" 2>&1 ||
         { tail -20 "$3/log" >&2; return 1; }
     mv "$3/source/ansible" "$3/ansible"
@@ -72,10 +62,8 @@ package() { # VERSION COMMIT FOLDER
     rm -rf "$3/source"
 }
 
-for version in ${2:-$(wanted)}; do
-    commit=$(awk -v version="$version" '$1 == version { print $2 }' tests/released)
-    [ -n "$commit" ] || { echo "tests/systems/released.sh: no version $version; accepted: $(all | xargs)" >&2; exit 2; }
-    folder=build/released/$version
-    [ "$(cat "$folder/.done" 2>/dev/null)" = "$commit" ] || build "$version" "$commit" "$folder"
-    if [ "${1:-}" = --packages ] && [ -e "$folder/.done" ] && [ ! -e "$folder/packages" ]; then package "$version" "$commit" "$folder"; fi
-done
+version=$(tail -n 1 tests/released | cut -d' ' -f1)
+commit=$(tail -n 1 tests/released | cut -d' ' -f2)
+folder=build/released/$version
+[ "$(cat "$folder/.done" 2>/dev/null)" = "$commit" ] || build "$version" "$commit" "$folder"
+if [ "${1:-}" = --packages ] && [ -e "$folder/.done" ] && [ ! -e "$folder/packages" ]; then package "$version" "$commit" "$folder"; fi

@@ -667,19 +667,6 @@ static void follow_reconnects_with_the_last_id(void **state UNUSED)
 	ran_free(&r);
 }
 
-static void follow_admits_a_gap_without_a_position(void **state UNUSED)
-{
-	static const char *const responses[] = {
-		STREAM("retry: 10\n\n"), STREAM(EVENT("1", "opened", "{}")), NULL};
-	struct recorded server;
-
-	recorded_start(&server, responses);
-	struct ran r = run("alert", "follow", "--count", "1");
-	recorded_stop(&server);
-	assert_contains(r.err, "connected again; events may have been missed");
-	ran_free(&r);
-}
-
 static void follow_counts_down_votes_only_where_they_matter(void **state UNUSED)
 {
 	static const char *const answers[] = {
@@ -907,7 +894,6 @@ int main(void)
 		cmocka_unit_test(what_is_explained_is_found),
 		cmocka_unit_test(status_has_an_exit_code),
 		cmocka_unit_test(follow_reconnects_with_the_last_id),
-		cmocka_unit_test(follow_admits_a_gap_without_a_position),
 		cmocka_unit_test(follow_counts_down_votes_only_where_they_matter),
 		cmocka_unit_test(follow_prints_one_json_per_line),
 		cmocka_unit_test(follow_runs_a_program),

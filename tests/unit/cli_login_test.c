@@ -102,15 +102,15 @@ static void the_key_stays_at_its_address(void **state UNUSED)
 	tls_recorded_stop(&server);
 }
 
-/* An admin is told the key that the door has after its next rotation. */
+/* The status has the key that the door has after its next rotation. */
 static void a_login_outlives_a_rotation(void **state UNUSED)
 {
 	struct tls_recorded server;
 	char text[1024] = "";
 
 	tls_recorded_start(&server, &certificate, NULL);
-	char *answer = mem_printf(
-		ANSWER("200", "{\"pin\": \"%s\", \"next_pin\": \"" OTHER_PIN "\"}"), server.pin);
+	char *answer =
+		mem_printf(ANSWER("200", "{\"door_pins\": \"%s;" OTHER_PIN "\"}"), server.pin);
 	server.answer = answer;
 	assert_ran(log_in(server.url, server.pin, "qk_right"), CLI_OK, "Logged in");
 	FILE *f = fopen(file, "r");

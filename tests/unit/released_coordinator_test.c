@@ -167,7 +167,7 @@ static void its_file_means_what_it_did(void **state UNUSED)
 	for (size_t i = 0; i < ARRAY_LEN(credentials); i++)
 		write_credential(folder, credentials[i].name, credentials[i].text);
 	setenv("CREDENTIALS_DIRECTORY", folder, 1);
-	each_release(check_sample, &sample);
+	with_release(check_sample, &sample);
 	unsetenv("CREDENTIALS_DIRECTORY");
 	for (size_t i = 0; i < ARRAY_LEN(credentials); i++) {
 		snprintf(path, sizeof(path), "%s/%s", folder, credentials[i].name);
@@ -176,36 +176,17 @@ static void its_file_means_what_it_did(void **state UNUSED)
 	assert_int_equal(rmdir(folder), 0);
 }
 
-/* Until 0.3.0, "follow: true" and a step without `follow` meant five redirects. That was changed on purpose, and is an upgrade step in
- * CHANGELOG.md. Returns MONITOR with that number stated, a new reference. */
-static json_t *with_former_follow(const json_t *monitor)
-{
-	json_t *out = json_deep_copy(monitor), *expect = json_object_get(out, "expect"), *step;
-	size_t i;
-	if (json_is_true(json_object_get(expect, "follow")))
-		json_object_set_new(expect, "follow", json_integer(5));
-	json_array_foreach (
-		json_object_get(out, "journey") ? json_object_get(out, "steps") : NULL, i, step) {
-		json_object_update_missing_new(step, json_pack("{s:{}}", "expect"));
-		json_object_update_missing_new(
-			json_object_get(step, "expect"), json_pack("{s:i}", "follow", 5));
-	}
-	return out;
-}
-
 static json_t *load_monitors(const char *path)
 {
 	struct files *files = files_new();
 	json_t *monitors = json_array(), *monitor;
-	bool former = strverscmp(path, RELEASED "0.4.0/") < 0;
 	size_t i;
 	files_add(files, path);
 	files_check(files);
 	files_print_complaints(files, stderr);
 	assert_int_equal(files_complaints(files), 0);
 	json_array_foreach (files_monitors(files), i, monitor)
-		json_array_append_new(
-			monitors, former ? with_former_follow(monitor) : json_incref(monitor));
+		json_array_append(monitors, monitor);
 	files_free(files);
 	return monitors;
 }
@@ -225,7 +206,7 @@ static void monitors_mean_what_they_did(void **state UNUSED)
 {
 	struct sample sample = {
 		"monitors.yml", "quorate-coordinator", load_monitors, decode_monitor};
-	each_release(check_sample, &sample);
+	with_release(check_sample, &sample);
 }
 
 int main(void)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Files that released versions read, with every key that they knew: tests/released-interface/VERSION/FILE. The current
+ * Files that the previous release read, with every key that it knew: tests/released-interface/VERSION/FILE. The current
  * programs have to accept them, and what they decode has to be what the released version decoded, which FILE.json says. With
  * RELEASED=VERSION that version's is written first.
  */
@@ -49,62 +49,35 @@ static size_t sample_lacks(const char *file, json_t *released, const json_t *obj
 	return lacks;
 }
 
-/* Whether NOW has everything that is in OLD. */
-static bool means_the_same(json_t *old, const json_t *now)
+/* Whether NOW has everything that is in OLD, apart from intended changes. NAME is that of the
+ * recorded lists, such as "monitors.yml expect". */
+static bool means_the_same(const char *name, json_t *old, const json_t *now)
 {
-	size_t i;
-	const char *name;
+	bool is_same = now && json_typeof(old) == json_typeof(now) &&
+		       json_array_size(old) == json_array_size(now) &&
+		       (json_is_object(old) || json_is_array(old) || json_equal(old, now));
+	const char *key;
 	json_t *value;
-	if (json_typeof(old) != json_typeof(now))
-		return false;
-	json_object_foreach (old, name, value)
-		if (!json_object_get(now, name) ||
-			!means_the_same(value, json_object_get(now, name)))
-			return false;
+	size_t i;
+
+	if (!is_same)
+		return offer_is_intended(name);
+	json_object_foreach (old, key, value) {
+		char *inner = mem_printf("%s%s%s%s", name, strchr(name, ' ') ? "." : " ", key,
+			json_is_object(json_array_get(value, 0)) ? "[]" : "");
+
+		if (!means_the_same(inner, value, json_object_get(now, key))) {
+			print_error("%s differs\n", inner);
+			is_same = false;
+		}
+		free(inner);
+	}
 	json_array_foreach (old, i, value)
-		if (!json_array_get(now, i) || !means_the_same(value, json_array_get(now, i)))
-			return false;
-	if (json_is_array(old))
-		return json_array_size(old) == json_array_size(now);
-	return json_is_object(old) || json_equal(old, now);
+		is_same &= means_the_same(name, value, json_array_get(now, i));
+	return is_same;
 }
 
 /* ---- one file */
-
-static bool is_being_recorded(const char *folder)
-{
-	const char *version = getenv("RELEASED");
-	char *own = mem_printf(RELEASED "%s/", version ? version : "");
-	bool same = strcmp(folder, own) == 0;
-	free(own);
-	return same;
-}
-
-struct collection {
-	const struct sample *sample;
-	json_t *objects;
-};
-
-static size_t collect_sample(const char *folder, void *arg)
-{
-	struct collection *c = arg;
-	char *path = mem_printf("%s%s", folder, c->sample->file);
-	json_t *objects = c->sample->load(path);
-	json_array_extend(c->objects, objects);
-	json_decref(objects);
-	free(path);
-	return 0;
-}
-
-/* Some keys exclude each other, so a key counts as tested if the sample of any version has it. */
-static size_t samples_lack(const struct sample *s, json_t *released)
-{
-	struct collection all = {s, json_array()};
-	each_release(collect_sample, &all);
-	size_t lacks = sample_lacks(s->file, released, all.objects);
-	json_decref(all.objects);
-	return lacks;
-}
 
 static size_t check_sample(const char *folder, void *arg)
 {
@@ -114,11 +87,11 @@ static size_t check_sample(const char *folder, void *arg)
 	size_t i, broken;
 	json_array_foreach (objects, i, object)
 		json_array_append_new(now, s->decode(object));
-	if (is_being_recorded(folder))
+	if (getenv("RELEASED"))
 		assert_int_equal(json_dump_file(now, meant, JSON_INDENT(1)), 0);
 	json_t *offered = load_released(folder, s->program), *old = load_released(folder, s->file);
-	broken = samples_lack(s, offered);
-	if (!means_the_same(old, now)) {
+	broken = sample_lacks(s->file, offered, objects);
+	if (!means_the_same(s->file, old, now)) {
 		print_error("%s means something else than %s says\n", path, meant);
 		broken++;
 	}
@@ -131,16 +104,28 @@ static size_t check_sample(const char *folder, void *arg)
 	return broken;
 }
 
-/* ---- configuration files: one object, decoded by SCHEMA */
+/* ---- configuration files: one object in each, decoded by SCHEMA */
 
-UNUSED static json_t *load_conf(const char *path)
+static void add_conf(json_t *objects, const char *path)
 {
 	struct yaml_doc *doc;
 	struct yaml_error error;
 	if (yaml_load_file(path, &doc, &error) == -1)
 		fail_msg("%s:%d: %s", path, error.line, error.message);
-	json_t *objects = json_pack("[O]", yaml_root(doc));
+	json_array_append(objects, yaml_root(doc));
 	yaml_doc_free(doc);
+}
+
+/* Keys that exclude some of NAME.yml are in NAME-other.yml. */
+UNUSED static json_t *load_conf(const char *path)
+{
+	char *other = mem_printf("%.*s-other.yml", (int)(strlen(path) - strlen(".yml")), path);
+	json_t *objects = json_array();
+
+	add_conf(objects, path);
+	if (access(other, F_OK) == 0)
+		add_conf(objects, other);
+	free(other);
 	return objects;
 }
 

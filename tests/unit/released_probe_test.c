@@ -27,7 +27,7 @@ static json_t *decode_probe_conf(const json_t *object)
 static void its_file_means_what_it_did(void **state UNUSED)
 {
 	struct sample sample = {"probe.yml", "quorate-probe", load_conf, decode_probe_conf};
-	each_release(check_sample, &sample);
+	with_release(check_sample, &sample);
 }
 
 int main(void)

@@ -9,7 +9,6 @@
 #include "coordinator/statuspages/files.h"
 #include "coordinator/statuspages/html.h"
 #include "coordinator/statuspages/news.h"
-#include "coordinator/store/min_version.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
@@ -136,17 +135,6 @@ static struct view view(void)
 		.component = {{.name = "Shop"}, {.name = "API"}}};
 }
 
-static enum min_version version(void)
-{
-	json_t *document = schema_encode(&status_page_schema, SCHEMA_WIRE, page);
-	char *stored = json_dumps(document, JSON_COMPACT);
-	enum min_version since = min_version_of_text(STORE_STATUS_PAGE, stored);
-
-	json_decref(document);
-	free(stored);
-	return since;
-}
-
 #define assert_done(call) assert_string_equal(call, "")
 static void assert_has(const char *whole, const char *part)
 {
@@ -193,17 +181,12 @@ static void no_limit_drops_a_notice_or_keeps_it_open(void **state UNUSED)
 
 	for (int i = 0; i < STATUS_TEXTS_MAX; i++)
 		assert_done(post("{'title':'A','text':'x'}"));
-	assert_int_equal(version(), SINCE_ANY);
 	assert_has(post("{'title':'A','text':'x'}"), "limit of 50 updates");
 	assert_done(post("{'title':'A','text':'x','ended':true}"));
-	assert_int_equal(version(), SINCE_0_4_0);
 	status_notice_remove(page, notice(0));
 	assert_done(post("{'title':'First','text':'x'}"));
-	for (size_t n = 2; n <= STATUS_NOTICES_MAX; n++) {
+	for (size_t n = 2; n <= STATUS_NOTICES_MAX; n++)
 		status_notice_post(page, in, now_wall_ms, &problems);
-		if (n == 100 || n == 101)
-			assert_int_equal(version(), n == 100 ? SINCE_ANY : SINCE_0_4_0);
-	}
 	json_decref(in);
 	assert_has(post("{'title':'B','text':'x'}"), "remove an old notice first");
 	struct view v = view();
@@ -235,19 +218,16 @@ static const char *with_repeated(bool edits, const char *format, const char *uni
 	return problem;
 }
 
-static void long_texts_fit_and_prevent_a_rollback(void **state UNUSED)
+static void long_texts_fit(void **state UNUSED)
 {
 	assert_done(with_repeated(false, "{'title':'%s','text':'x'}", "a", 80));
 	assert_done(with_repeated(true, "{'update':1,'text':'%s'}", "a", 1000));
-	assert_int_equal(version(), SINCE_ANY);
 	assert_done(with_repeated(true, "{'title':'%s'}", "障", 80));
-	assert_int_equal(version(), SINCE_0_4_0);
 	status_notice_remove(page, notice(0));
 
 	json_t *announced = news_baseline(page);
 	assert_done(with_repeated(false, "{'title':'A','text':'%sOLD'}", "害", 3000));
 	assert_done(with_repeated(false, "{'title':'A','text':'%sNEW'}", "障", 3000));
-	assert_int_equal(version(), SINCE_0_4_0);
 	struct view v = view();
 	status_html_write(&out, &v);
 	assert_has(buf_text(&out), "障 …</p><p><a href=incident-");
@@ -519,8 +499,7 @@ static void released_notices_read_as_before(void **state UNUSED)
 	assert_int_equal(json_array_size(json_object_get(sample, "feed.atom")), 2);
 	json_array_foreach (json_object_get(sample, "feed.atom"), i, item) {
 		char *entry =
-			mem_printf("%s<link href=\"%s\"/><link rel=\"related\" href=\"%sincident-",
-				json_string_value(item), v.url, v.url);
+			mem_printf("%s<link href=\"%sincident-", json_string_value(item), v.url);
 		assert_has(buf_text(&out), entry);
 		free(entry);
 	}
@@ -551,7 +530,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(stages_follow_posts_and_edits),
 		TEST(no_limit_drops_a_notice_or_keeps_it_open),
-		TEST(long_texts_fit_and_prevent_a_rollback),
+		TEST(long_texts_fit),
 		TEST(the_texts_have_limits_in_all),
 		TEST(the_subject_names_the_news),
 		TEST(a_recovery_waits_for_the_incident_of_its_component),

@@ -452,7 +452,7 @@ static void an_older_version_can_run_meanwhile(void **state UNUSED)
 	sqlite_close(site.store);
 	assert_int_equal(access(path_of("live", RECENT), F_OK), -1);
 	site.store = open_store("live");
-	assert_int_equal(number(site.store, "SELECT count(*) FROM result"), 20);
+	assert_all(site.store, 20);
 }
 
 static void a_backup_and_an_export_have_the_recent_results(void **state UNUSED)
@@ -578,7 +578,7 @@ static void a_failed_write_is_not_acknowledged(void **state UNUSED)
 	assert_recovers(23);
 }
 
-static void many_results_stay_staged_until_a_rollback(void **state UNUSED)
+static void many_staged_results_are_counted_and_packed(void **state UNUSED)
 {
 	struct archive_results found;
 	char why[WHY_SIZE];
@@ -587,13 +587,10 @@ static void many_results_stay_staged_until_a_rollback(void **state UNUSED)
 		add(1000);
 	crash();
 	sqlite_close(site.store);
-	assert_int_equal(archive_count_unsettled(path_of("live", "")), site.n);
 	assert_int_equal(archive_read_results(path_of("live", ""), &found, why), 0);
 	assert_int_equal(found.results, site.n);
-
-	assert_int_equal(archive_settle(path_of("crashed", ""), why), 0);
-	assert_int_equal(archive_count_unsettled(path_of("crashed", "")), 0);
 	site.store = open_store("crashed");
+	assert_int_equal(recent_settle(site.store, why), SQLITE_OK);
 	assert_int_equal(number(site.store, "SELECT sum(n) FROM pack"), site.n);
 }
 
@@ -648,7 +645,7 @@ int main(void)
 		TEST(the_oldest_result_keeps_its_age),
 		TEST(a_repeat_is_known_after_rows_and_staged_results_mixed),
 		TEST(a_failed_write_is_not_acknowledged),
-		TEST(many_results_stay_staged_until_a_rollback),
+		TEST(many_staged_results_are_counted_and_packed),
 		TEST(a_restore_does_not_count_a_staged_hour_twice),
 		TEST(unused_numbers_go_and_those_of_recent_results_stay),
 	};

@@ -5,7 +5,7 @@
  * last (argument "--writer FOLDER").
  */
 #include "tests/unit/alert_kit.h"
-#include "coordinator/store/min_version.h"
+#include "tests/unit/next_fields.h"
 #include "coordinator/store/sqlite/export.h"
 #include "coordinator/store/sqlite/sqlite.h"
 #include "quorate/duration.h"
@@ -193,6 +193,14 @@ static const char *const old_state[] = {
 	STATE_7,
 	STATE_8,
 	STATE_8,
+	STATE_10,
+	STATE_10,
+	STATE_10,
+	STATE_10,
+	/* 14 to 20 */
+	STATE_10,
+	STATE_10,
+	STATE_10,
 	STATE_10,
 	STATE_10,
 	STATE_10,
@@ -457,11 +465,8 @@ static void a_newer_store_is_refused(void **state)
 {
 	struct fixture *f = *state;
 	char ours[40], error[64];
-	int newest = sqlite_state_schema.n_steps;
+	int newest = SINCE_NEXT;
 
-	for (size_t i = 0; i < stored_fields_n; i++)
-		if ((int)stored_fields[i].since > newest)
-			newest = (int)stored_fields[i].since;
 	fixture_close(f);
 	sqlite3 *db = open_file(path_in(f, "state.db"));
 	assert_int_equal(sqlite_require_version(db, newest + 1), SQLITE_OK);
@@ -1147,8 +1152,10 @@ static void what_was_acknowledged_survives_kill_9(void **state)
 		assert_int_equal(ask_number(db, "SELECT max(sequence) FROM event"), events);
 		assert_int_equal(ask_number(db, "SELECT count(*) FROM message"), events);
 		sqlite3_close(db);
-		fixture_open(f); /* the close makes rows of the recent results */
-		fixture_close(f);
+		void *export; /* it makes rows of the recent results */
+		char why[WHY_SIZE];
+		assert_int_equal(sqlite_export_open(&export, f->folder, why), 0);
+		sqlite_backend.close(export);
 		db = open_file(path_in(f, "results.db"));
 		char sql[120];
 		snprintf(sql, sizeof(sql), "SELECT count(*) FROM result WHERE sequence <= %d",

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Every field that the latest release does not store needs a row in coordinator/store/min_version.c, which says whether older versions
+ * Every field that the latest release does not store needs a row in coordinator/store/stored_fields.c, which says whether older versions
  * may ignore it. tests/stored-documents lists the fields of that release; RECORD=VERSION rewrites it after a release.
  */
 #include <stdarg.h>
@@ -15,6 +15,7 @@
 #include "coordinator/registry/reporting/former.h"
 #include "coordinator/registry/object.h"
 #include "coordinator/store/min_version.h"
+#include "coordinator/store/releases.h"
 #include "coordinator/store/sqlite/sqlite.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/buf.h"
@@ -226,8 +227,7 @@ static bool declares(
 }
 
 /* The keys of the FIELDS that are neither in RECORD nor declared by ROWS, each after a space. */
-static char *undeclared(
-	json_t *fields, const json_t *record, const struct stored_field *rows, size_t n)
+static char *undeclared(json_t *fields, const json_t *record, const struct stored_field *rows)
 {
 	struct buf out;
 	const char *key;
@@ -236,7 +236,7 @@ static char *undeclared(
 	buf_init(&out, TEXT_SIZE);
 	json_object_foreach (fields, key, type) {
 		bool known = is_released(record, key, type);
-		for (size_t i = 0; !known && i < n; i++)
+		for (size_t i = 0; !known && rows[i].path; i++)
 			known = declares(&rows[i], record, key, type);
 		if (!known)
 			ensure(buf_printf(&out, " %s", key) == 0);
@@ -269,11 +269,11 @@ static void write_record(const char *release)
 static void new_fields_have_a_version(void **state UNUSED)
 {
 	json_t *fields = present_fields(), *record = read_record();
-	char *missing = undeclared(fields, record, stored_fields, stored_fields_n);
+	char *missing = undeclared(fields, record, stored_fields());
 
 	if (missing[0])
 		fail_msg(
-			"these stored fields (enum store_kind:path) are new, and need a row in coordinator/store/min_version.c with "
+			"these stored fields (enum store_kind:path) are new, and need a row in coordinator/store/stored_fields.c with "
 			"the next release, or with SINCE_ANY if older versions may ignore them:%s",
 			missing);
 	free(missing);
@@ -289,26 +289,27 @@ static void only_a_fitting_row_declares_a_field(void **state UNUSED)
 		struct stored_field row;
 		bool declared;
 	} cases[] = {
-		{"2:old.new", "1", {STORE_MONITOR, "old.new", SINCE_0_4_0}, true},
+		{"2:old.new", "1", {STORE_MONITOR, "old.new", SINCE_FLOOR + 1}, true},
 		{"2:old.new", "1", {STORE_MONITOR, "old.new", SINCE_ANY}, true},
-		{"2:old.new", "1", {STORE_MONITOR, "old.new", SINCE_0_3_0}, false},
+		{"2:old.new", "1", {STORE_MONITOR, "old.new", SINCE_FLOOR}, false},
 		{"2:old.new", "1", {STORE_PROBE, "old.new", SINCE_ANY}, false},
 		{"2:old.new", "1", {STORE_MONITOR, "old", SINCE_ANY}, false},
 		{"2:old.new", "1", {STORE_MONITOR, "", SINCE_ANY}, false},
 		{"2:old=new", "value", {STORE_MONITOR, "old", SINCE_ANY}, false},
 		{"2:old", "2", {STORE_MONITOR, "other", SINCE_ANY}, false},
-		{"2:new.inner", "1", {STORE_MONITOR, "new", SINCE_0_4_0}, true},
-		{"2:newer", "1", {STORE_MONITOR, "new", SINCE_0_4_0}, false},
-		{"2:new", IN_SOURCE, {STORE_MONITOR, "old.new", SINCE_0_4_0}, true},
-		{"1:new", "1", {STORE_PROBE, "", SINCE_0_4_0}, true},
+		{"2:new.inner", "1", {STORE_MONITOR, "new", SINCE_FLOOR + 1}, true},
+		{"2:newer", "1", {STORE_MONITOR, "new", SINCE_FLOOR + 1}, false},
+		{"2:new", IN_SOURCE, {STORE_MONITOR, "old.new", SINCE_FLOOR + 1}, true},
+		{"1:new", "1", {STORE_PROBE, "", SINCE_FLOOR + 1}, true},
 	};
 	// clang-format on
-	json_t *record = json_pack("{s:i, s:{s:s, s:s}}", "version", SINCE_0_3_0, "fields",
+	json_t *record = json_pack("{s:i, s:{s:s, s:s}}", "version", SINCE_FLOOR, "fields",
 		"2:", "kind", "2:old", "1");
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		json_t *fields = json_pack("{s:s}", cases[i].key, cases[i].type);
-		char *missing = undeclared(fields, record, &cases[i].row, 1);
+		char *missing =
+			undeclared(fields, record, (struct stored_field[]){cases[i].row, {0}});
 		if ((missing[0] == '\0') != cases[i].declared)
 			fail_msg("case %zu: %s", i, cases[i].key);
 		free(missing);
@@ -336,8 +337,7 @@ static void rows_name_existing_fields(void **state UNUSED)
 {
 	json_t *fields = present_fields();
 
-	for (const struct stored_field *row = stored_fields; row < stored_fields + stored_fields_n;
-		row++) {
+	for (const struct stored_field *row = stored_fields(); row->path; row++) {
 		/* A sender has the keys of a channel. */
 		char *path = strncmp(row->path, "senders.", strlen("senders.")) == 0
 				     ? mem_printf("channels%s", strchr(row->path, '.'))
@@ -347,7 +347,7 @@ static void rows_name_existing_fields(void **state UNUSED)
 		const char *last = strrchr(row->path, '.');
 		char *flat = key_of(row->kind, last ? last + 1 : row->path);
 
-		key[strcspn(key, "=~>@")] = '\0';
+		key[strcspn(key, "=~>")] = '\0';
 		const char *type = json_string_value(json_object_get(fields, flat));
 		if (!json_object_get(fields, key) && !(type && strcmp(type, IN_SOURCE) == 0))
 			fail_msg("no document has the field %s", key);
@@ -361,59 +361,20 @@ static void the_record_is_of_the_latest_release(void **state UNUSED)
 {
 	json_t *record = read_record();
 	char *releases = read_text("tests/released");
-	int steps = sqlite_state_schema.n_steps;
 
 	*strrchr(releases, ' ') = '\0';
 	assert_string_equal(
 		json_string_value(json_object_get(record, "release")), strrchr(releases, '\n') + 1);
-	if (steps != number_in(record, "sqlite_steps") && steps <= number_in(record, "version"))
-		fail_msg(
-			"a released state.db can have the version %d, and would skip that step: insert empty steps before it",
-			steps);
-	assert_int_not_equal(steps, 15); /* see SINCE_0_5_0 */
+	for (json_int_t i = number_in(record, "sqlite_steps"); i < number_in(record, "version");
+		i++)
+		if (sqlite_state_schema.steps[i][0])
+			fail_msg(
+				"a released state.db can have the version %d, and would skip that step: insert empty steps before it",
+				(int)i + 1);
+	assert_string_equal(previous_release.name, strrchr(releases, '\n') + 1);
+	assert_int_equal(SINCE_FLOOR, number_in(record, "version"));
 	free(releases);
 	json_decref(record);
-}
-
-static void a_document_needs_its_newest_field(void **state UNUSED)
-{
-	// clang-format off
-	static const struct {
-		enum store_kind kind;
-		enum min_version version;
-		const char *document;
-	} cases[] = {
-		{STORE_MUTE, SINCE_ANY, "{\"services\": [\"match\"]}"},
-		{STORE_MUTE, SINCE_0_3_0, "{\"match\": \"all\"}"},
-		{STORE_REGION, SINCE_ANY, "{\"match\": \"all\"}"},
-		{STORE_MONITOR, SINCE_ANY, "{\"type\": \"http\", \"retargeted_at\": 1, \"quorum\": {\"dispute\": null}}"},
-		{STORE_MONITOR, SINCE_0_2_1, "{\"type\": \"browser\"}"},
-		{STORE_MONITOR, SINCE_0_3_0, "{\"type\": \"browser\", \"steps\": [{}, {\"optional\": true}]}"},
-		{STORE_MONITOR, SINCE_ANY, "{\"request\": {\"auth\": {\"user\": \"shop\"}}}"},
-		{STORE_MONITOR, SINCE_0_4_0, "{\"request\": {\"auth\": {\"user\": \"urn:shop\"}}}"},
-		{STORE_RECEIVERS, SINCE_ANY, "{\"people\": [], \"routes\": [{\"kinds\": [\"down\"]}]}"},
-		{STORE_RECEIVERS, SINCE_0_2_1, "{\"routes\": [{\"kinds\": [\"down\", \"differs\"]}]}"},
-		{STORE_RECEIVERS, SINCE_ANY, "{\"rotas\": [{\"name\": \"on.call\"}], \"routes\": [{\"to\": [\"on.call\", \"aiko.email\"]}]}"},
-		{STORE_RECEIVERS, SINCE_0_4_0, "{\"rotas\": [{\"name\": \"on.call\"}], \"routes\": [{\"to\": [\"chat\", \"on.call.email\"]}]}"},
-		{STORE_RECEIVERS, SINCE_0_4_0, "{\"rotas\": [{\"name\": \"on.call\"}], \"routes\": [{\"then\": [{\"to\": [\"on.call.sms\"]}]}]}"},
-		{STORE_RECEIVERS, SINCE_ANY, "{\"rotas\": [{\"name\": \"on.call\"}], \"groups\": [{\"name\": \"on.call.sms\"}], \"routes\": [{\"to\": [\"on.call.sms\"]}]}"},
-		{STORE_RECEIVERS, SINCE_0_4_0, "{\"routes\": [{\"reasons\": [\"probe.unproven\"]}]}"},
-		{STORE_RECEIVERS, SINCE_ANY, "{\"channels\": [{\"text\": \"{{organization}}\"}]}"},
-		{STORE_RECEIVERS, SINCE_0_4_0, "{\"channels\": [{\"text\": \"{{organization_title}}\"}]}"},
-		{STORE_ORGANIZATION, SINCE_ANY, "{\"defaults\": {\"alert\": {\"after\": \"2m\"}}}"},
-		{STORE_ORGANIZATION, SINCE_0_4_0, "{\"defaults\": {\"alert\": {\"wake_after\": \"2m\"}}}"},
-		{STORE_ALERT_KIND, SINCE_0_2_1, "{\"kind\": \"changed\"}"},
-	};
-	// clang-format on
-
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		json_t *document = json_loads(cases[i].document, 0, NULL);
-		assert_non_null(document);
-		if (min_version_of(cases[i].kind, document) != cases[i].version ||
-			min_version_of_text(cases[i].kind, cases[i].document) != cases[i].version)
-			fail_msg("%s", cases[i].document);
-		json_decref(document);
-	}
 }
 
 int main(void)
@@ -424,7 +385,6 @@ int main(void)
 		cmocka_unit_test(every_kind_is_examined),
 		cmocka_unit_test(rows_name_existing_fields),
 		cmocka_unit_test(the_record_is_of_the_latest_release),
-		cmocka_unit_test(a_document_needs_its_newest_field),
 	};
 
 	if (getenv("RECORD"))

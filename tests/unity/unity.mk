@@ -1,4 +1,4 @@
-# The unity build: the object of a source is that of its group (groups.py). tests/systems/released.sh applies this file to older versions too.
+# The unity build: the object of a source is that of its group (groups.py).
 
 UNITY_DIR := $(dir $(lastword $(MAKEFILE_LIST)))
 # Some programs link these without the rest of their directory, and version.c changes with each commit.

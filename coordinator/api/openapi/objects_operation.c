@@ -216,6 +216,7 @@ OBJECT(status) = {
 	{"reloads?", "[reload]", "Up to 20 programs that have not taken over all of their configuration files."},
 	{"outbox?", "outbox", NULL},
 	{"heartbeats?", "[heartbeat]", NULL},
+	{"untested_probes?", "[{text}]", "The name and version of each probe that is older than the previous release."},
 	{"unknown_time_zones?", "[text]", "Up to 20 stored objects whose time zone this machine does not have."},
 	{"link?", "{integer}", "Counters of the connections with probes."},
 	{"door?", "door_state|null", "null: it has none."},

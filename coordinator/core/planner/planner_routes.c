@@ -43,7 +43,8 @@ static bool has_reason(const struct strings *wanted, const char *reason, bool bl
 	return wanted->n == 0 || (blocked && strings_have(wanted, "blocked"));
 }
 
-/* Versions up to 0.8 gave the slow alert of a late paint the reason "slow.response". */
+/* Routes in users' files select a late paint by the reason "slow.response". No migration can
+ * change them, because the next `apply` writes them again. */
 static bool has_former_reason(const struct strings *wanted, const struct planner_alert *alert)
 {
 	return alert->kind == ALERT_SLOW && alert->reason &&

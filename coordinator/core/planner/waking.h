@@ -31,8 +31,8 @@ int64_t waking_regional_delay_ms(
 /* The severities that routes match, as 1 << severity for each. */
 unsigned waking_severities(const struct planner_alert *alert);
 /*
- * Whether ALERT is `undetermined`, and ROUTE selects the reason "probe.quorum", with which versions
- * up to 0.3 reported that.
+ * Whether ALERT is `undetermined`, and ROUTE selects the reason "probe.quorum", as routes in users'
+ * files do. No migration can change them, because the next `apply` writes them again.
  */
 bool waking_selects_legacy_reason(
 	const struct planner_alert *alert, const struct planner_route *route);

@@ -52,7 +52,7 @@ bool paging_hears(const void *options, const struct alert_event *message);
 
 /* The members that make a channel type a pager. PagerDuty takes about 120 events a minute. */
 #define PAGING_TRAITS                                                                              \
-	.hears = paging_hears, .ignores_grouping = true, .reach = REACH_WAKES,                     \
+	.hears = paging_hears, .is_pager = true, .reach = REACH_WAKES,                             \
 	.rate = {.interval_ms = 500, .burst = 20}, .cancel = paging_cancel
 
 #endif

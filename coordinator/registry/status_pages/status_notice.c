@@ -44,7 +44,7 @@ static size_t count_bytes(const struct status_notice *notice)
 	return bytes;
 }
 
-/* `ended` stores no stage, so that a coordinator of version 0.3 can still read the page. */
+/* An update that ends a notice by `ended` stores no stage. */
 enum status_stage status_text_stage(const struct status_notice *notice, size_t i)
 {
 	return i + 1 == notice->texts.n && !is_open(notice) ? STAGE_RESOLVED

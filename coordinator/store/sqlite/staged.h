@@ -8,9 +8,9 @@
  * published them in the table staging, and has noted their sequence numbers in the table packed.
  * The transaction that packs a row deletes it. So a result is always in one place.
  *
- * The tables are no step of the schema, so that 0.5.0 and older still open the file. These versions
- * ignore them. The functions are for the writer of results, within its transaction. Those that can
- * fail return SQLite's code.
+ * The tables are no step of the schema: files of the same version exist with and without them. The
+ * functions are for the writer of results, within its transaction. Those that can fail return
+ * SQLite's code.
  */
 #ifndef QUORATE_STORE_SQLITE_STAGED_H
 #define QUORATE_STORE_SQLITE_STAGED_H

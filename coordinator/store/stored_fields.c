@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: MIT
+/* The table has a file of its own, so that tests can replace it with that of a later release. */
+#include "coordinator/store/min_version.h"
+
+/* stored_documents_test fails for an addition to a stored document that has no row. */
+const struct stored_field *stored_fields(void)
+{
+	// clang-format off
+	static const struct stored_field rows[] = {
+		{0},
+	};
+	// clang-format on
+
+	return rows;
+}
