@@ -152,25 +152,10 @@ static void normalize_websocket_scheme(json_t *monitor)
 		json_object_set_new(monitor, "target", json_sprintf("http%s", target + 2));
 }
 
-/* Whether the interval of MONITOR is so short that it is the default of the timeout. */
-static bool has_short_interval(const json_t *monitor)
-{
-	int64_t interval_ms;
-
-	return duration_parse(member_text_or_empty(monitor, "interval"), &interval_ms) == 0 &&
-	       interval_ms >= INTERVAL_MIN_MS && interval_ms < TIMEOUT_DEFAULT_MS;
-}
-
-void monitor_omit_default_timeout(json_t *monitor)
-{
-	if (has_short_interval(monitor) && json_equal(json_object_get(monitor, "timeout"),
-						   json_object_get(monitor, "interval")))
-		json_object_del(monitor, "timeout");
-}
-
 void monitor_add_defaults(json_t *monitor)
 {
 	int kind = kind_of(monitor);
+	int64_t interval_ms;
 	json_t *inner;
 
 	fill_in_unusual(monitor);
@@ -183,7 +168,9 @@ void monitor_add_defaults(json_t *monitor)
 		normalize_websocket_scheme(monitor);
 	if (kind == CHECK_DNS && (inner = monitor_own_object(monitor, "request")) != NULL)
 		dns_settle_server(inner);
-	if (!monitor_is_given(monitor, "timeout") && has_short_interval(monitor))
+	if (!monitor_is_given(monitor, "timeout") &&
+		duration_parse(member_text_or_empty(monitor, "interval"), &interval_ms) == 0 &&
+		interval_ms >= INTERVAL_MIN_MS && interval_ms < TIMEOUT_DEFAULT_MS)
 		json_object_set(monitor, "timeout", json_object_get(monitor, "interval"));
 	if (changes_target(monitor) && (inner = monitor_own_object(monitor, "quorum")) != NULL &&
 		!monitor_is_given(inner, "rounds"))

@@ -151,10 +151,8 @@ static void say_what_differs(json_t *monitor, const struct monitor *m, unsigned 
 {
 	json_t *inner, *given;
 
-	if ((flags & SCHEMA_FULL) == 0) {
+	if ((flags & SCHEMA_FULL) == 0)
 		follow_abridge(monitor, m);
-		monitor_omit_default_timeout(monitor);
-	}
 	if (m->type == CHECK_BROWSER) {
 		char text[DURATION_TEXT_SIZE];
 		json_object_set_new(

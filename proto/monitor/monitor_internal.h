@@ -121,8 +121,6 @@ void follow_abridge(json_t *monitor, const struct monitor *m);
 /* ---- dependent_defaults.c */
 /* Adds the defaults that depend on other fields. The decoder reports what is wrong in those. */
 void monitor_add_defaults(json_t *monitor);
-/* Removes a timeout that the interval implies, so that it follows a later change of the interval. */
-void monitor_omit_default_timeout(json_t *monitor);
 bool monitor_is_given(const json_t *object, const char *name);
 /* The object NAME inside of MONITOR, as a copy that may be changed; NULL: there is something else.
  */

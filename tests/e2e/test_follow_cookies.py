@@ -87,3 +87,17 @@ def test_editor_keeps_cookies(lab: Lab) -> None:
     look(browser, "editor-follow")
     press(browser, "Save")
     wait_for(lambda: meaning(c)["none"] == (20, True), "the redirects of the added option")
+
+
+@needs("browser", seconds=5)
+def test_editor_timeout_follows(lab: Lab) -> None:
+    """A timeout that a short interval has implied follows an edited interval. Other timeouts stay."""
+    c, browser = start(lab)
+    for name, options, wanted in (("implied", {"interval": "5s"}, "10s"), ("short", {"interval": "5s", "timeout": "3s"}, "3s"),
+                                  ("long", {"interval": "30s", "timeout": "30s"}, "30s")):
+        add(c, **{name: options})
+        visit(browser, f"/monitors/{c.api.must('GET', '/api/v1/monitors/' + name)['id']}/edit")
+        fill(browser, "Interval", "2m")
+        press(browser, "Save")
+        wait_for(lambda: c.api.must("GET", f"/api/v1/monitors/{name}")["interval"] == "2m", "the change")
+        equal(c.api.must("GET", f"/api/v1/monitors/{name}?effective=true")["timeout"], wanted, name)

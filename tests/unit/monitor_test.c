@@ -88,36 +88,6 @@ static void gives_defaults(void **state)
 	monitor_clear(&m);
 }
 
-/* Editors read a monitor, change it, and send it back. */
-static void a_default_timeout_follows_an_edited_interval(void **state UNUSED)
-{
-	static const struct {
-		const char *written, *interval;
-		int64_t timeout_ms;
-	} cases[] = {
-		{"{name: a, tcp: 'x:1', interval: 5s}", "1m", 10000},
-		{"{name: a, tcp: 'x:1', interval: 5s}", "8s", 8000},
-		{"{name: a, tcp: 'x:1', interval: 5s}", "2s", 2000},
-		{"{name: a, tcp: 'x:1', interval: 1m}", "5s", 5000},
-		{"{name: a, tcp: 'x:1', interval: 5s, timeout: 3s}", "1m", 3000},
-		{"{name: a, tcp: 'x:1', interval: 30s, timeout: 30s}", "1m", 30000},
-	};
-
-	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct problems found = {0};
-		struct monitor m;
-
-		must_decode(cases[i].written, &m);
-		json_t *shown = monitor_encode(&m, SCHEMA_REDACT);
-		monitor_clear(&m);
-		json_object_set_new(shown, "interval", json_string(cases[i].interval));
-		assert_int_equal(monitor_decode(shown, SCHEMA_STRICT, "", &m, &found), 0);
-		assert_int_equal(m.timeout_ms, cases[i].timeout_ms);
-		monitor_clear(&m);
-		json_decref(shown);
-	}
-}
-
 static void defaults_follow_other_fields(void **state)
 {
 	struct monitor m;
@@ -743,7 +713,6 @@ int main(void)
 		cmocka_unit_test(gives_defaults),
 		cmocka_unit_test(destinations),
 		cmocka_unit_test(defaults_follow_other_fields),
-		cmocka_unit_test(a_default_timeout_follows_an_edited_interval),
 		cmocka_unit_test(reads_the_documented_example),
 		cmocka_unit_test(takes_these_targets),
 		cmocka_unit_test(says_what_is_wrong),

@@ -61,6 +61,10 @@ const withOption = (monitor, path, value) => /** @type {EditedMonitor} */ (withV
 const impliesCookies = (monitor) =>
   valueAt(monitor, FOLLOW) === true && !Object.keys(valueAt(monitor, 'request.headers') ?? {}).some((name) => /^cookie$/i.test(name));
 
+/** The coordinator stores an interval below the default timeout as the timeout. @param {Schema} schema @param {EditedMonitor} m */
+const hasImpliedTimeout = (schema, { timeout = '', interval }) =>
+  timeout === interval && /^\d+s$/.test(timeout) && parseInt(timeout) < parseInt(String(schema.properties?.timeout?.default));
+
 /** MONITOR with another TYPE. Options that the type lacks wait in ASIDE for a type that has them. @param {Schema} schema @param {EditedMonitor} monitor @param {string} type @param {Map<string, unknown>} aside */
 function withType(schema, monitor, type, aside) {
   // Only an HTTP check starts with these two, so each type keeps its own.
@@ -134,6 +138,7 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, s
     cookiesByDefault = valueAt(defaults ?? {}, COOKIES);
   /** @param {EditedMonitor} next */
   const write = (next) => {
+    if (next.interval !== value.interval && hasImpliedTimeout(builtIn, value)) next = withOption(next, 'timeout', undefined);
     if (valueAt(next, COOKIES) !== valueAt(value, COOKIES)) hadCookies.current = false;
     else if (impliesCookies(value) && (valueAt(value, COOKIES) ?? cookiesByDefault) === undefined) hadCookies.current = true;
     const states = valueAt(next, FOLLOW) && !impliesCookies(next) ? true : undefined;
