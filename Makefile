@@ -79,7 +79,7 @@ SRC_core        := $(wildcard coordinator/core/*.c coordinator/core/*/*.c)
 SRC_coordinator := $(filter-out %/main.c $(SRC_core),$(wildcard coordinator/*.c coordinator/*/*.c coordinator/*/*/*.c))
 SRC_cli         := $(filter-out %/main.c,$(wildcard cli/*.c cli/*/*.c))
 SRC_browser     := $(filter-out %/main.c,$(wildcard probe/browser/*.c))
-# `quorate rehearse` runs the coordinator's decisions on stored results. `monitor add --list` reads the lists that are too large for the API.
+# `quorate rehearse` runs the coordinator's decisions on stored results. `monitor add --list` reads lists that are too large for a request.
 SRC_quorate     := cli/main.c $(wildcard coordinator/lists/*.c) coordinator/messages/notification_closings.c \
 	$(addprefix coordinator/explain/,certificate_facts.c forecast_facts.c played_forecasts.c played_votes.c usual_times.c)
 PARTS    := browser cli coordinator core probe proto
