@@ -12,11 +12,12 @@ struct list_file {
 };
 
 /*
- * Reads PATH ("-": standard input), and prints its columns, skipped lines and errors. OPTIONS are
- * the fields that the command line sets. Returns an enum cli_exit; `parsed` has to be released in
- * any case.
+ * Reads PATH ("-": standard input), which is in CHARSET (may be NULL), and prints its columns,
+ * skipped lines and errors. OPTIONS are the fields that the command line sets. Returns an enum
+ * cli_exit; `parsed` has to be released in any case.
  */
-int list_file_read(struct cli *cli, const char *path, const json_t *options, struct list_file *out);
+int list_file_read(struct cli *cli, const char *path, const char *charset, const json_t *options,
+	struct list_file *out);
 /* Prints the line, the target and the columns' options of MONITOR, which was made from ITEM of
  * LIST. */
 void list_file_print_row(

@@ -410,7 +410,8 @@ static int add_list(struct cli *cli, const struct args *args, json_t *options, j
 		return cli_usage(cli,
 			"--list: the rows give the names and targets; accepted: no NAME, "
 			"URL, target, --name, --external-id or --file beside it");
-	status = list_file_read(cli, args_value(args, "list"), options, &list);
+	status = list_file_read(
+		cli, args_value(args, "list"), args_value(args, "charset"), options, &list);
 	if (status == CLI_OK)
 		status = add_rows(cli, &list, options, created);
 	json_decref(list.parsed);
@@ -443,6 +444,9 @@ static int command_monitor_add(struct cli *cli, const struct args *args)
 
 	if (status == CLI_OK && args_has(args, "list"))
 		status = add_list(cli, args, options, created);
+	else if (status == CLI_OK && args_has(args, "charset"))
+		status = cli_usage(cli,
+			"--charset: only a list has a character set; accepted: --list FILE beside it");
 	else if (status == CLI_OK &&
 		 (status = read_operands(cli, args, options, targets, &name)) == CLI_OK)
 		status = json_array_size(targets) > 1

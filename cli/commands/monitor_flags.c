@@ -25,6 +25,8 @@ static const struct cli_option own_options[] = {
 	{"file", 'f', "FILE",
 		"read the monitor from FILE (YAML or JSON), or - for standard input; other options override it"},
 	{"list", 0, "FILE", "one monitor per row of a CSV or TSV file; - is standard input"},
+	{"charset", 0, "NAME",
+		"the character set of a list that is not Unicode: windows-1252, Shift_JIS, ..."},
 	{"name", 0, "NAME", "the name of the monitor"},
 	{"interval", 0, "TIME", "time between the checks of each probe: 30s, 5m"},
 	{"region", 0, "REGION", "check from this region, @set or *; may be repeated"},
@@ -83,7 +85,7 @@ static void prepare_set_options(void)
 		(struct cli_option){"org", 0, "ORG", "the organization that has the monitor"};
 	for (const struct cli_option *o = monitor_add_options; o->name; o++)
 		if (strcmp(o->name, "file") != 0 && strcmp(o->name, "list") != 0 &&
-			strcmp(o->name, "org") != 0)
+			strcmp(o->name, "charset") != 0 && strcmp(o->name, "org") != 0)
 			monitor_set_options[n++] = *o;
 }
 

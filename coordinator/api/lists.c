@@ -38,35 +38,34 @@ static bool parsing_step(void *arg)
 	return false;
 }
 
-/* Returns NULL and a static sentence in *WHY if BODY has no list. */
-static struct list_reader *reader_of(const json_t *body, const char **why)
+/* The list in BODY, which the caller frees; or NULL and WHY. */
+static char *text_of(const json_t *body, char why[MESSAGE_SIZE])
 {
-	static const struct list_name_rules rules = {name_form, name_has_invisible};
-	const char *text = member_text(body, "text"), *encoded = member_text(body, "base64url");
-	struct list_reader *reader = NULL;
+	const char *text = member_text(body, "text"), *encoded = member_text(body, "base64url"),
+		   *charset = encoded ? member_text(body, "charset") : NULL;
 
-	*why = tr("accepted: either {\"text\": a string} or {\"base64url\": the bytes of a file, "
-		  "without padding}");
-	if (json_object_size(body) != 1 || (!text && !encoded))
+	tr_format(why, MESSAGE_SIZE,
+		"accepted: either {\"text\": a string} or {\"base64url\": the bytes of a file, "
+		"without padding, \"charset\": optionally the name of their character set}");
+	if (json_object_size(body) != (charset ? 2 : 1) || (!text && !encoded))
 		return NULL;
 	if (text)
-		return list_reader_new(text, strlen(text), &rules, why);
+		return list_decode(text, strlen(text), NULL, why);
 	char *bytes = mem_alloc(strlen(encoded) + 1);
 	ssize_t n = base64url_decode(bytes, encoded, strlen(encoded));
+	char *decoded = n != -1 ? list_decode(bytes, (size_t)n, charset, why) : NULL;
 
-	if (n != -1)
-		reader = list_reader_new(bytes, (size_t)n, &rules, why);
 	free(bytes);
-	return reader;
+	return decoded;
 }
 
 static void handle_parse(struct api_request *r)
 {
+	static const struct list_name_rules rules = {name_form, name_has_invisible};
 	struct problems problems = {0};
-	const char *why;
-	struct list_reader *reader = reader_of(r->body, &why);
+	char why[MESSAGE_SIZE], *text = text_of(r->body, why);
 
-	if (!reader) {
+	if (!text) {
 		problems_add(&problems, "", "%s", why);
 		reply_invalid(r, &problems);
 		return;
@@ -74,7 +73,8 @@ static void handle_parse(struct api_request *r)
 	struct parsing *p = api_keep(r, mem_alloc(sizeof(*p)), parsing_free);
 
 	p->request = r;
-	p->reader = reader;
+	p->reader = list_reader_new(text, &rules);
+	free(text);
 	api_start_task(r, &p->task, parsing_step, p);
 }
 

@@ -25,10 +25,17 @@ struct list_name_rules {
 	bool (*hides)(const char *name, char why[NAME_WHY_SIZE]);
 };
 
-/* Copies BYTES. Without RULES, which are borrowed, names are compared byte by byte.
- * Returns NULL and a static sentence in *WHY if the bytes are not text in a known character set. */
-struct list_reader *list_reader_new(const char *bytes, size_t size_bytes,
-	const struct list_name_rules *rules, const char **why);
+/*
+ * Returns the BYTES of a file as UTF-8 with "\n" as the line end, which the caller frees; or NULL
+ * and a message in WHY. CHARSET is the name that the user gave. If it is NULL, the file has to be
+ * UTF-8, or UTF-16 with a byte order mark.
+ */
+char *list_decode(
+	const char *bytes, size_t size_bytes, const char *charset, char why[MESSAGE_SIZE]);
+
+/* Copies TEXT, which comes from list_decode(). Without RULES, which are borrowed, names are
+ * compared byte by byte. */
+struct list_reader *list_reader_new(const char *text, const struct list_name_rules *rules);
 void list_reader_free(struct list_reader *r);
 /* Reads one row, so that a long list does not block the event loop. Returns whether there is more
  * to do. */
@@ -39,10 +46,9 @@ json_t *list_reader_result(const struct list_reader *r);
 
 /*
  * Parses a whole list at once, without the limit LIST_ROWS_MAX, which protects the coordinator.
- * Returns a new reference to the result, or NULL and *WHY.
+ * Returns a new reference to the result.
  */
-json_t *list_parse(const char *bytes, size_t size_bytes, const struct list_name_rules *rules,
-	const char **why);
+json_t *list_parse(const char *text, const struct list_name_rules *rules);
 
 /*
  * Reads one typed target as a list reads that of a row. Returns a new monitor with a name, a type

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
-"""usage: charsets.py <probe/http/http_charset.c     Prints the tables of charsets.h for the character sets that the probe uses.
+"""usage: charsets.py <proto/base/charset.c     Prints the tables of charsets.h for the character sets that the programs read.
 
-They record what this machine's iconv makes of each byte sequence, so that the static probe reads a page as the packaged one does."""
+They record what this machine's iconv makes of each byte sequence, so that a static program reads a page or a list as the packaged one does."""
 import ctypes
 import errno
 import re

@@ -28,8 +28,8 @@ static: | build/deps/static $$(if $$(triplet_$$(ARCH)),build/deps/static-$$(ARCH
 static-all:
 	+$(Q)for arch in $(STATIC_ARCHES); do $(MAKE) static ARCH=$$arch || exit 1; done
 
-build/static/charsets.c: packaging/static/charsets.py probe/http/http_charset.c
-	$(Q)$(PYTHON) $< <probe/http/http_charset.c >$@.new && mv $@.new $@
+build/static/charsets.c: packaging/static/charsets.py proto/base/charset.c
+	$(Q)$(PYTHON) $< <proto/base/charset.c >$@.new && mv $@.new $@
 
 # `quorate setup` installs what the packages bring besides programs and manuals.
 build/static/system_files.c: packaging/static/system_files.py packaging/packaging.mk \

@@ -4,19 +4,18 @@
  * are determined as in browsers (WHATWG, Encoding; HTML, section 13.2.3): by the byte order mark,
  * the Content-Type, a <meta> element or the XML declaration; otherwise it is UTF-8. iconv of the C
  * library converts the text, but only from sets that browsers know, so that a server cannot choose
- * any set that the library has.
+ * any set that the library has. In this file, a set that is NULL means UTF-8.
  */
 #ifndef QUORATE_PROBE_HTTP_CHARSET_H
 #define QUORATE_PROBE_HTTP_CHARSET_H
 
 #include "proto/base/buf.h"
+#include "proto/base/charset.h"
 
 #include <stdbool.h>
 
 #define CHARSET_HEAD_BYTES 1024  /* a page should declare its set within so many bytes */
 #define CHARSET_LATE_BYTES 65536 /* browsers also accept a later declaration */
-
-struct charset; /* static; NULL means UTF-8 */
 
 /* The character set of a body that begins with the N bytes at HEAD. TYPE is the Content-Type of the
  * response; NULL: there is none. */
@@ -32,7 +31,6 @@ bool charset_needs_no_conversion(const struct charset *set, const char *data, si
 /* Converts the N bytes at DATA to UTF-8, with U+FFFD for invalid characters. OUT is empty, and
  * needs room for CHARSET_GROWTH as many bytes. Returns 0, or -1 if this machine cannot convert from
  * SET. */
-#define CHARSET_GROWTH 3
 MUST_CHECK int charset_decode(
 	const struct charset *set, const char *data, size_t n, struct buf *out);
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * Converts text to UTF-8 without a byte order mark. All text from people (files, secrets, join
- * strings) goes through here before anything else reads it. UTF-16 is converted. Older character
- * sets are not, because they cannot be told apart. Their bytes stay as they are, and are later
- * refused as invalid UTF-8.
+ * strings) goes through here before anything else reads it. UTF-16 with a byte order mark is
+ * converted. Older character sets are not, because they cannot be told apart. Their bytes stay as
+ * they are, and are later refused as invalid UTF-8.
  */
 #ifndef QUORATE_BASE_INPUT_H
 #define QUORATE_BASE_INPUT_H
@@ -19,7 +19,7 @@
 
 /*
  * Converts SIZE_BYTES at BYTES. Returns memory that ends with a NUL and that the caller frees; or
- * NULL, and in *WHY a static sentence, when the text is damaged UTF-16.
+ * NULL, and in *WHY a static sentence, when the text is UTF-16 that is damaged or has no mark.
  */
 char *input_decode(const char *bytes, size_t size_bytes, size_t *out_bytes, const char **why);
 

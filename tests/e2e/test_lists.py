@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 """A list means the same in the command line and the dashboard, and both say what they chose. tests/unit/lists.json has the reader's rules."""
+import base64
 import json
+import subprocess
 
 from browser import fill, press
 from lab import Lab, check, equal, write
@@ -18,6 +20,28 @@ Total;;2;;;
 """
 MONITORS = [("Café", "http", "http://127.0.0.1:9/shop", ["Add to cart"], "30s"), ("Database", "tcp", "127.0.0.1:9", None, "5m")]
 AMBIGUOUS = "Name,Website,Admin URL\nShop,http://127.0.0.1:9/,http://127.0.0.1:9/admin\n"
+# A name, the set in which iconv(1) writes it, and what a user calls that set.
+CODE_PAGES = [
+    ("Müller & Söhne", "CP1252", "windows-1252"),
+    ("John’s Café €", "CP1252", "latin1"),
+    ("Œuvre à 5 €", "ISO-8859-15", "ISO-8859-15"),
+    ("Łódź sklep", "CP1250", "windows-1250"),
+    ("Příliš žluťoučký", "ISO-8859-2", "iso-8859-2"),
+    ("Магазин", "CP1251", "cp1251"),
+    ("Почта", "KOI8-R", "KOI8-R"),
+    ("Κατάστημα", "CP1253", "windows-1253"),
+    ("Mağaza İzmir", "CP1254", "windows-1254"),
+    ("Parduotuvė", "CP1257", "windows-1257"),
+    ("متجر", "CP1256", "windows-1256"),
+    ("髙橋の予約表①", "CP932", "Shift_JIS"),
+    ("Web予約", "EUC-JP", "EUC-JP"),
+    ("网上商店", "GBK", "gb2312"),
+    ("온라인 상점", "CP949", "EUC-KR"),
+]
+
+
+def list_in(name: str, charset: str) -> bytes:
+    return subprocess.run(["iconv", "-f", "UTF-8", "-t", charset], input=f"Name,Host\r\n{name},127.0.0.1:9\r\n".encode(), capture_output=True, check=True).stdout
 
 
 def stored(c):
@@ -46,15 +70,37 @@ def test_list_file_says_what_it_chose(lab: Lab) -> None:
 
     with open(path, "wb") as file:
         file.write(SHEET.replace("\n", "\r\n").encode("cp1252"))
-    printed = lab.cli(c, "monitor", "add", "--list", path).stderr
+    printed = lab.cli(c, "monitor", "add", "--list", path, "--charset", "windows-1252").stderr
     equal(stored(c), MONITORS, "the monitors")
-    for words in ("read as Windows-1252", "'URL' as target", "columns ignored: 'Runbook URL'", ":1: skipped (title): Our sites", ":5: skipped (total)",
+    for words in ("'URL' as target", "columns ignored: 'Runbook URL'", ":1: skipped (title): Our sites", ":5: skipped (total)",
                   ":3: Café: http http://127.0.0.1:9/shop; expect.body_contains: [Add to cart]; interval: 30s", ":4: Database: tcp 127.0.0.1:9"):
         check(words in printed, f"{words!r} is not in {printed}")
 
     added = lab.cli(c, "-o", "json", "monitor", "add", "--list", write(path, "URL,Interval\ngrpcs://127.0.0.1:9,30s"), "--interval=2m", "--service=shop")
     equal([(m["interval"], m["service"], m["request"]["tls"]) for m in json.loads(added.stdout)["items"]], [("2m", "shop", True)], "the monitor")
     check("'Interval' (an option overrides it)" in added.stderr, added.stderr)
+
+
+@needs(check=True)
+def test_list_charsets(lab: Lab) -> None:
+    """The command line and the API refuse a list in a code page until that is named. Then its names are intact."""
+    c = lab.coordinator().start()
+    path = lab.file("sites.csv")
+    for name, written, charset in CODE_PAGES:
+        data = list_in(name, written)
+        with open(path, "wb") as file:
+            file.write(data)
+        refused = lab.cli(c, "monitor", "add", "--list", path)
+        check(refused.returncode == 2 and "sites.csv: line 2 is not UTF-8" in refused.stderr and "--charset" in refused.stderr, refused.stderr)
+        equal(lab.cli(c, "monitor", "add", "--list", path, "--charset", charset).returncode, 0, f"the status for {charset}")
+        body = {"base64url": base64.urlsafe_b64encode(data).decode().rstrip("=")}
+        equal(c.api.call("POST", f"{V1}/lists/parse", body).status, 422, f"the status of the API without {charset}")
+        equal(c.api.must("POST", f"{V1}/lists/parse", {**body, "charset": charset})["items"][0]["monitor"]["name"], name, "the name from the API")
+    equal([m[0] for m in stored(c)], sorted(name for name, _, _ in CODE_PAGES), "the names")
+    for wrong in {"text": "127.0.0.1:9", "charset": "UTF-8"}, {"base64url": "eA", "charset": 1252}:
+        equal(c.api.call("POST", f"{V1}/lists/parse", wrong).status, 422, f"the status for {wrong}")
+    alone = lab.cli(c, "monitor", "add", "127.0.0.1:9", "--charset", "Shift_JIS")
+    check(alone.returncode == 2 and "--list FILE" in alone.stderr, alone.stderr)
 
 
 @needs("browser", "slow", seconds=15)

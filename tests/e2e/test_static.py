@@ -305,7 +305,7 @@ def needs_nothing_of_glibc(site, url):
     for charset, name in (("cp932", "髙橋商店のみせ"), ("cp1252", "Café €")):
         with open(site.root.file("list.csv"), "wb") as file:
             file.write(f"Name,URL\n{name},{url}KOI8-R?{charset}\n".encode(charset))
-        site.cli("monitor", "add", "--list", "/list.csv")
+        site.cli("monitor", "add", "--list", "/list.csv", "--charset", "Shift_JIS" if charset == "cp932" else charset)
     rows = {line.split()[0]: line for line in site.cli("monitor", "list").splitlines() if "https://" in line}
     equal(rows["髙橋商店のみせ"].index("https://") + 7, rows["Café"].index("https://"), f"columns after seven wide characters in {rows}")
 

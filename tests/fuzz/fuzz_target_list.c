@@ -39,14 +39,19 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static const char *const lists[] = {"items", "skipped", "errors"};
 	static const struct list_name_rules rules = {name_form, name_has_invisible};
-	const char *why = NULL;
-	struct list_reader *r = list_reader_new((const char *)data, size, &rules, &why);
+	static const char *const sets[] = {NULL, "Shift_JIS", "windows-1258", "UTF-16"};
+	char why[MESSAGE_SIZE] = "", *text = NULL;
 	json_t *item;
 	size_t i;
 
-	ensure(r || why);
-	if (!r)
+	for (i = 0; !text && i < ARRAY_LEN(sets); i++)
+		text = list_decode((const char *)data, size, sets[i], why);
+	ensure(text || *why);
+	if (!text)
 		return 0;
+	struct list_reader *r = list_reader_new(text, &rules);
+
+	free(text);
 	for (size_t steps = 0; list_reader_step(r); steps++)
 		ensure(steps <= 3 * (size + 1));
 	bool *seen = mem_array(size + 2, sizeof(*seen));

@@ -34,8 +34,6 @@ static void encodings_are_recognised(void **state)
 		       "\0a\0:\0 \x30\x42"),
 			"a: あ"},
 		{BYTES("\xff\xfe\x3d\xd8\x00\xde"), "😀"}, {BYTES("\xff\xfe"), ""},
-		{BYTES("a\0:\0\x42\x30"), "a:あ"}, /* without a mark */
-		{BYTES("\0a\0:\x30\x42"), "a:あ"},
 		{BYTES("caf\xe9"), "caf\xe9"}, /* for whoever reads it to refuse */
 	};
 
@@ -52,17 +50,18 @@ static void encodings_are_recognised(void **state)
 	}
 }
 
-static void damaged_utf_16_is_refused(void **state)
+static void damaged_or_unmarked_utf_16_is_refused(void **state)
 {
 	static const struct {
 		const char *bytes;
 		size_t size;
+		const char *why;
 	} cases[] = {
-		{BYTES("\xff\xfe"
-		       "a\0:")},
-		{BYTES("\xff\xfe\x3d\xd8"
-		       "a\0")},
-		{BYTES("\xfe\xff\xde\x00")},
+		{BYTES("\xff\xfe:\0:"), "damaged"},
+		{BYTES("\xff\xfe\x3d\xd8:\0"), "damaged"},
+		{BYTES("\xfe\xff\xde\x00"), "damaged"},
+		{BYTES("a\0:\0\x42\x30"), "UTF-16 without a byte order mark"},
+		{BYTES("\0a\0:\x30\x42"), "UTF-16 without a byte order mark"},
 	};
 
 	(void)state;
@@ -71,7 +70,7 @@ static void damaged_utf_16_is_refused(void **state)
 		size_t n;
 
 		assert_null(input_decode(cases[i].bytes, cases[i].size, &n, &why));
-		assert_non_null(strstr(why, "save it as UTF-8"));
+		assert_non_null(strstr(why, cases[i].why));
 	}
 }
 
@@ -138,7 +137,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(encodings_are_recognised),
-		cmocka_unit_test(damaged_utf_16_is_refused),
+		cmocka_unit_test(damaged_or_unmarked_utf_16_is_refused),
 		cmocka_unit_test(secrets_lose_what_editors_add),
 		cmocka_unit_test(positions_count_characters),
 	};
