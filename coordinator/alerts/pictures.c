@@ -12,19 +12,18 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
-#include <openssl/evp.h>
 #include <stdlib.h>
 #include <string.h>
 
 static int decode_base64_jpeg(const char *base64, struct buf *jpeg)
 {
-	size_t length = strlen(base64), padding = length - strcspn(base64, "=");
+	size_t length = strlen(base64);
 
 	buf_init(jpeg, PICTURE_MAX_BYTES);
-	if (length % 4 != 0 || length >= BASE64_SIZE(PICTURE_MAX_BYTES) || padding > 2)
+	if (length >= BASE64_SIZE(PICTURE_MAX_BYTES))
 		return -1;
 	unsigned char *bytes = mem_alloc(length + 1);
-	int n = EVP_DecodeBlock(bytes, (const unsigned char *)base64, (int)length) - (int)padding;
+	ssize_t n = base64_decode(bytes, base64, length);
 	int result =
 		n > 0 && image_is_jpeg(bytes, (size_t)n) ? buf_add(jpeg, bytes, (size_t)n) : -1;
 	free(bytes);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "probe/browser/page.h"
 
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/monitor.h"
 
-#include <openssl/evp.h>
 #include <stdlib.h>
 
 #define WIDTH  1280
@@ -186,15 +186,15 @@ void page_measure(struct page *p, struct browser_outcome *out)
 static void *decode_jpeg(const char *base64, size_t *size_bytes)
 {
 	size_t n = strlen(base64);
-	if (n < 4 || n / 4 * 3 > PICTURE_MAX_BYTES)
+	if (n == 0 || n / 4 * 3 > PICTURE_MAX_BYTES)
 		return NULL;
 	unsigned char *jpeg = mem_alloc(n);
-	int decoded = EVP_DecodeBlock(jpeg, (const unsigned char *)base64, (int)n);
+	ssize_t decoded = base64_decode(jpeg, base64, n);
 	if (decoded <= 0) {
 		free(jpeg);
 		return NULL;
 	}
-	*size_bytes = (size_t)decoded - (base64[n - 1] == '=') - (base64[n - 2] == '=');
+	*size_bytes = (size_t)decoded;
 	return jpeg;
 }
 

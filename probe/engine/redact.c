@@ -89,32 +89,13 @@ static void clear_needles(struct needles *needles)
 	free(needles->item);
 }
 
-/* Decodes the base64 (RFC 4648) at the beginning of TEXT to OUT, which has room for 3/4 of TEXT.
- * Returns the number of bytes. */
-static size_t base64_decode(const char *text, char *out)
-{
-	static const char digits[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	unsigned bits = 0, value = 0;
-	size_t n = 0;
-	for (const char *digit; *text != '\0' && (digit = strchr(digits, *text)) != NULL; text++) {
-		value = (value << 6 | (unsigned)(digit - digits)) & 0xffffff;
-		bits += 6;
-		if (bits < 8)
-			continue;
-		bits -= 8;
-		out[n++] = (char)(value >> bits & 0xff);
-	}
-	return n;
-}
-
 /* Adds "user:password", and the password alone, from the ENCODED credentials of Basic
  * authentication. */
 static void add_basic(struct needles *needles, const char *encoded)
 {
 	size_t room = strlen(encoded) + 1;
 	char *decoded = mem_alloc(room);
-	size_t n = base64_decode(encoded, decoded);
+	size_t n = base64_decode_prefix(decoded, encoded);
 	const char *colon = memchr(decoded, ':', n);
 	if (colon != NULL) {
 		size_t at = (size_t)(colon - decoded) + 1;

@@ -1,64 +1,86 @@
 // SPDX-License-Identifier: MIT
 #include "proto/base/encoding.h"
 
+#include "proto/base/mem.h"
+
+#include <limits.h>
+#include <openssl/evp.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define ALPHANUMERIC "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
+#define DIGITS       ALPHANUMERIC "+/"
+#define URL_DIGITS   ALPHANUMERIC "-_"
 
-/* Without padding. */
-static size_t encode(char *out, const uint8_t *data, size_t size_bytes, const char *digits)
+/* The two alphabets differ only in their last two digits, FROM and TO. */
+static void translate(char *text, const char *from, const char *to)
 {
-	size_t length = 0;
-
-	for (size_t at = 0; at < size_bytes; at += 3) {
-		size_t n = size_bytes - at < 3 ? size_bytes - at : 3;
-		uint32_t bits = 0;
-
-		for (size_t i = 0; i < n; i++)
-			bits |= (uint32_t)data[at + i] << (16 - 8 * i);
-		for (size_t i = 0; i <= n; i++)
-			out[length++] = digits[bits >> (18 - 6 * i) & 63];
-	}
-	out[length] = '\0';
-	return length;
+	for (; (text = strpbrk(text, from)); text++)
+		*text = to[*text == from[1]];
 }
 
 size_t base64_encode(char *out, const void *data, size_t size_bytes)
 {
-	size_t length = encode(out, data, size_bytes, ALPHANUMERIC "+/");
-
-	while (length % 4 != 0)
-		out[length++] = '=';
-	out[length] = '\0';
-	return length;
+	ensure(size_bytes < INT_MAX / 2);
+	return (size_t)EVP_EncodeBlock((unsigned char *)out, data, (int)size_bytes);
 }
 
 size_t base64url_encode(char *out, const void *data, size_t size_bytes)
 {
-	return encode(out, data, size_bytes, ALPHANUMERIC "-_");
+	base64_encode(out, data, size_bytes);
+	size_t length = strcspn(out, "=");
+
+	out[length] = '\0';
+	translate(out, "+/", "-_");
+	return length;
+}
+
+/* EVP_DecodeBlock() needs whole groups of four, counts padding as bytes, and accepts blanks and a
+ * misplaced "=". So it gets a copy that has only DIGITS. It is wiped, since keys pass here. */
+static ssize_t decode(void *out, const char *text, size_t length, const char *digits)
+{
+	size_t whole = (length + 3) / 4 * 4;
+	ssize_t size_bytes = -1;
+
+	if (length % 4 == 1 || whole > INT_MAX)
+		return -1;
+	char *copy = mem_alloc(whole + 1);
+	unsigned char *bytes = mem_alloc(whole + 1);
+
+	memcpy(memset(copy, 'A', whole), text, length);
+	if (strspn(copy, digits) == whole) {
+		translate(copy, "-_", "+/");
+		ensure(EVP_DecodeBlock(bytes, (unsigned char *)copy, (int)whole) != -1);
+		size_bytes = (ssize_t)(length / 4 * 3 + length % 4 * 3 / 4);
+		memcpy(out, bytes, (size_t)size_bytes);
+	}
+	explicit_bzero(copy, whole);
+	explicit_bzero(bytes, whole);
+	free(copy);
+	free(bytes);
+	return size_bytes;
+}
+
+ssize_t base64_decode(void *out, const char *text, size_t length)
+{
+	if (length % 4 != 0)
+		return -1;
+	for (int i = 0; i < 2 && length > 0 && text[length - 1] == '='; i++)
+		length--;
+	return decode(out, text, length, DIGITS);
 }
 
 ssize_t base64url_decode(void *out, const char *text, size_t length)
 {
-	static const char digits[] = ALPHANUMERIC "-_";
-	uint8_t *bytes = out;
-	unsigned value = 0, bits = 0;
-	ssize_t size_bytes = 0;
+	return decode(out, text, length, URL_DIGITS);
+}
 
-	for (size_t i = 0; i < length; i++) {
-		const char *digit = memchr(digits, text[i], sizeof(digits) - 1);
+size_t base64_decode_prefix(void *out, const char *text)
+{
+	size_t length = strspn(text, DIGITS);
 
-		if (!digit)
-			return -1;
-		value = (value << 6 | (unsigned)(digit - digits)) & 0xffff;
-		bits += 6;
-		if (bits >= 8) {
-			bits -= 8;
-			bytes[size_bytes++] = (uint8_t)(value >> bits);
-		}
-	}
-	return bits < 6 ? size_bytes : -1;
+	return (size_t)decode(out, text, length - (length % 4 == 1), DIGITS);
 }
 
 void hex_encode(char *out, const void *data, size_t size_bytes)

@@ -13,9 +13,12 @@
  * base64url has "-", "_" and no padding. */
 size_t base64_encode(char *out, const void *data, size_t size_bytes);
 size_t base64url_encode(char *out, const void *data, size_t size_bytes);
-/* Decodes LENGTH characters without padding to OUT, which has room for as many bytes. Returns the
+/* Each decodes LENGTH characters of its form to OUT, which has room for as many bytes. Returns the
  * size, or -1. */
+ssize_t base64_decode(void *out, const char *text, size_t length);
 ssize_t base64url_decode(void *out, const char *text, size_t length);
+/* Decodes as much base64 as TEXT begins with, padded or not. Returns the size. */
+size_t base64_decode_prefix(void *out, const char *text);
 
 /* Writes two digits in lower case for each byte, and a NUL. */
 void hex_encode(char *out, const void *data, size_t size_bytes);

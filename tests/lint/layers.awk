@@ -124,7 +124,7 @@ BEGIN {
 	door[++n] = "^event2/";  at[n] = "^(proto/base/loop|coordinator/door/|coordinator/api/http/(server|exchange))[_.a-z]*$"
 	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|http_request|http1_first|proxy/)|probe/(browser/driver|link/dial|commands/join|engine/(engine|curl_handles|curl_memory)|net/url|http/)|coordinator/(notify/|signon/request|acme/client)|cli/)"
 	door[++n] = "^systemd/"; at[n] = "^proto/base/(service|journal)"
-	door[++n] = "^openssl/"; at[n] = "^(proto/(monitor/)?[^/]*|(probe|cli)/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
+	door[++n] = "^openssl/"; at[n] = "^(proto/(monitor/)?[^/]*|proto/base/encoding.c|(probe|cli)/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
 	door[++n] = "^jansson";  at[n] = "^(proto|probe|cli|coordinator/([^c]|c[^o]|co[^r]))"
 	door[++n] = "^glib";     at[n] = "^coordinator/(calendar/(recurrence|zone)|registry/names/names)"
 	doors = n

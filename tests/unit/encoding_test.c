@@ -39,10 +39,35 @@ static void bytes_are_encoded(void **state UNUSED)
 		assert_int_equal(
 			base64url_encode(out, cases[i].bytes, n), strlen(cases[i].base64url));
 		assert_string_equal(out, cases[i].base64url);
+		assert_int_equal(base64_decode(hex, cases[i].base64, strlen(cases[i].base64)), n);
+		assert_memory_equal(hex, cases[i].bytes, n);
+		memset(hex, 'x', sizeof(hex));
+		assert_int_equal(base64url_decode(hex, out, strlen(out)), n);
+		assert_memory_equal(hex, cases[i].bytes, n);
 		memset(hex, 'x', sizeof(hex));
 		hex_encode(hex, cases[i].bytes, n);
 		assert_string_equal(hex, cases[i].hex);
 		free(out);
+	}
+}
+
+static void each_form_of_base64_is_strict(void **state UNUSED)
+{
+	static const struct {
+		const char *text;
+		ssize_t base64, base64url, prefix; /* the sizes */
+	} cases[] = {{"Zm8=", 2, -1, 2}, {"Zm8", -1, 2, 2}, {"Zm9vY", -1, -1, 3},
+		{"Z===", -1, -1, 0}, {"====", -1, -1, 0}, {"Zg==Zg==", -1, -1, 1},
+		{"    Zm9v", -1, -1, 0}, {"Zm9v\r\n\r\n", -1, -1, 3}, {"Zm+/", 3, -1, 3},
+		{"Zm-_", -1, 3, 1}};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const char *text = cases[i].text;
+		char out[8];
+
+		assert_int_equal(base64_decode(out, text, strlen(text)), cases[i].base64);
+		assert_int_equal(base64url_decode(out, text, strlen(text)), cases[i].base64url);
+		assert_int_equal(base64_decode_prefix(out, text), cases[i].prefix);
 	}
 }
 
@@ -136,6 +161,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(bytes_are_encoded),
+		cmocka_unit_test(each_form_of_base64_is_strict),
 		cmocka_unit_test(hex_digits_have_values),
 		cmocka_unit_test(text_is_no_markup),
 		cmocka_unit_test(only_strings_are_text_members),

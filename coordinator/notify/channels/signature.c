@@ -21,15 +21,9 @@
 /* TEXT: SIZE_BYTES of base64. */
 static int decode_key(const char *text, size_t size_bytes, struct signing_keys *out)
 {
-	unsigned char bytes[3 * FILE_MAX_BYTES / 4 + 3];
-	size_t padding = 0;
-	while (padding < size_bytes && padding < 2 && text[size_bytes - 1 - padding] == '=')
-		padding++;
-	if (size_bytes % 4 != 0 || size_bytes > FILE_MAX_BYTES)
-		return -1;
-	int n = EVP_DecodeBlock(bytes, (const unsigned char *)text, (int)size_bytes);
-	int size = n - (int)padding;
-	if (n < 0 || size < SIGNING_KEY_MIN_BYTES || size > SIGNING_KEY_MAX_BYTES) {
+	unsigned char bytes[FILE_MAX_BYTES];
+	ssize_t size = size_bytes <= sizeof(bytes) ? base64_decode(bytes, text, size_bytes) : -1;
+	if (size < SIGNING_KEY_MIN_BYTES || size > SIGNING_KEY_MAX_BYTES) {
 		OPENSSL_cleanse(bytes, sizeof(bytes));
 		return -1;
 	}
