@@ -8,6 +8,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "proto/percent.h"
 #include "quorate/limits.h"
 
 #include <errno.h>
@@ -100,13 +101,13 @@ char *client_vpath(const char *format, va_list args)
 			mem_append(&path, "%c", strchr(path, '?') ? '&' : '?');
 		} else if (p[0] == '%' && p[1] == 's') {
 			const char *value = va_arg(args, const char *);
-			char *encoded = value ? curl_easy_escape(NULL, value, 0) : NULL;
+			char *encoded = value ? percent_encode(value) : NULL;
 			ensure(encoded || parameter_at > 0);
 			if (encoded)
 				mem_append(&path, "%s", encoded);
 			else
 				path[parameter_at] = '\0';
-			curl_free(encoded);
+			free(encoded);
 			p++;
 		} else {
 			mem_append(&path, "%c", *p);

@@ -11,9 +11,9 @@
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
+#include "proto/percent.h"
 #include "quorate/limits.h"
 
-#include <ctype.h>
 #include <regex.h>
 #include <stdlib.h>
 #include <string.h>
@@ -96,9 +96,10 @@ static void prepare_discord(struct settings *s)
 
 static void append_escaped(char **url, const char *text, char end)
 {
-	for (const unsigned char *c = (const unsigned char *)text; *c; c++)
-		mem_append(url, *c < 128 && isalnum(*c) ? "%c" : "%%%02X", *c);
-	mem_append(url, "%c", end);
+	char *escaped = percent_encode(text);
+
+	mem_append(url, "%s%c", escaped, end);
+	free(escaped);
 }
 
 /* The topic, and a login with a password, are parts of the URL. */

@@ -8,6 +8,7 @@
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/base/utf8.h"
+#include "proto/percent.h"
 #include "quorate/limits.h"
 
 #include <ctype.h>
@@ -80,18 +81,13 @@ void import_login(struct import *im, const char *field, const char *user, const 
 
 char *import_unescaped(const char *text, size_t n)
 {
-	char *out = mem_alloc(n + 1), *to = out;
+	size_t size_bytes;
+	char *out = percent_decode(text, n, &size_bytes), *to = out;
 
-	for (size_t i = 0; i < n; i++) {
-		if (text[i] == '%' && i + 2 < n && hex_digit(text[i + 1]) != -1 &&
-			hex_digit(text[i + 2]) != -1) {
-			*to = (char)(hex_digit(text[i + 1]) * 16 + hex_digit(text[i + 2]));
-			i += 2;
-		} else {
-			*to = text[i];
-		}
-		to += *to != '\0';
-	}
+	/* A NUL would cut off the rest. */
+	for (size_t i = 0; i < size_bytes; i++)
+		if (out[i] != '\0')
+			*to++ = out[i];
 	*to = '\0';
 	return out;
 }

@@ -7,8 +7,8 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/percent.h"
 
-#include <ctype.h>
 #include <sqlite3.h>
 #include <stdlib.h>
 #include <string.h>
@@ -49,10 +49,8 @@ static char *uri_of(const char *path)
 {
 	char *real = realpath(path, NULL);
 	const char *name = real ? real : path;
-	char *escaped = mem_alloc(3 * strlen(name) + 1), *to = escaped, *uri;
+	char *escaped = percent_encode(name), *uri;
 
-	for (const unsigned char *c = (const unsigned char *)name; *c; c++)
-		to += sprintf(to, isalnum(*c) || *c == '/' ? "%c" : "%%%02X", *c);
 	uri = mem_printf("file:%s?mode=ro%s", escaped,
 		exists(name, "-wal") || exists(name, "-journal") ? "" : "&immutable=1");
 	free(escaped);

@@ -4,6 +4,7 @@
 #include "proto/base/mem.h"
 #include "proto/curl_loop.h"
 #include "proto/http_request.h"
+#include "proto/percent.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -18,19 +19,9 @@ struct oidc_request {
 	void *arg;
 };
 
-static char *escape(const char *text)
-{
-	char *escaped = curl_easy_escape(NULL, text, 0), *out = mem_strdup(escaped);
-
-	ensure(escaped);
-	explicit_bzero(escaped, strlen(escaped));
-	curl_free(escaped);
-	return out;
-}
-
 void oidc_form_add(char **text, const char *name, const char *value)
 {
-	char *escaped = escape(value);
+	char *escaped = percent_encode(value);
 	char *longer = mem_printf("%s%s%s=%s", *text ? *text : "", *text ? "&" : "", name, escaped);
 
 	mem_free_secret(escaped);
@@ -70,7 +61,8 @@ static void set_credentials(CURL *easy, const struct oidc_request_setup *setup)
 		CURL_SET(easy, HTTPAUTH, CURLAUTH_BEARER);
 		CURL_SET(easy, XOAUTH2_BEARER, setup->bearer);
 	} else if (setup->user) { /* RFC 6749, section 2.3.1 */
-		char *user = escape(setup->user), *password = escape(setup->password);
+		char *user = percent_encode(setup->user),
+		     *password = percent_encode(setup->password);
 
 		CURL_SET(easy, USERNAME, user);
 		CURL_SET(easy, PASSWORD, password);

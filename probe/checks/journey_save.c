@@ -7,6 +7,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
 #include "proto/base/url.h"
+#include "proto/percent.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -229,12 +230,11 @@ static bool is_url_encoded(const struct saved_value *v)
  * NUL. */
 static int url_decode(char *text)
 {
-	int n = 0;
-	char *decoded = curl_easy_unescape(NULL, text, 0, &n);
-	ensure(decoded != NULL);
-	memcpy(text, decoded, (size_t)n + 1);
-	curl_free(decoded);
-	return strlen(text) == (size_t)n ? 0 : -1;
+	size_t n;
+	char *decoded = percent_decode(text, strlen(text), &n);
+	memcpy(text, decoded, n + 1);
+	free(decoded);
+	return strlen(text) == n ? 0 : -1;
 }
 
 /* A value that was not found may be in the part of the body that was not read. */

@@ -10,6 +10,7 @@
 #include "proto/base/slot.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/journey.h"
+#include "proto/percent.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -64,7 +65,7 @@ static char *text_of(const struct journey_values *values, const struct slot *slo
 /* Returns TEXT escaped for a URL, and frees TEXT. */
 static char *escape(char *text)
 {
-	char *out = http_url_escape(text);
+	char *out = percent_encode(text);
 	mem_free_secret(text);
 	return out;
 }

@@ -7,6 +7,7 @@
 #include "proto/base/mem.h"
 #include "proto/monitor/credential_hosts.h"
 #include "proto/base/utf8.h"
+#include "proto/percent.h"
 
 #include <openssl/evp.h>
 #include <stdio.h>
@@ -90,17 +91,10 @@ void http_token_settle(struct job *job, const char *token, enum token_use use)
 
 /* ---- the request */
 
-static char *escaped(const char *text)
-{
-	char *out = curl_easy_escape(NULL, text, 0);
-	ensure(out != NULL);
-	return out;
-}
-
 /* The client's name and secret, as section 2.3.1 wants them. */
 static char *login_of(const struct auth *auth)
 {
-	char *name = escaped(auth->user), *secret = escaped(auth->password.value);
+	char *name = percent_encode(auth->user), *secret = percent_encode(auth->password.value);
 	char *login = mem_printf("%s:%s", name, secret);
 	size_t n = strlen(login);
 	char *out = mem_alloc(6 + n / 3 * 4 + 5);
@@ -109,8 +103,8 @@ static char *login_of(const struct auth *auth)
 	explicit_bzero(login, n);
 	explicit_bzero(secret, strlen(secret));
 	free(login);
-	curl_free(secret);
-	curl_free(name);
+	free(secret);
+	free(name);
 	return out;
 }
 
@@ -119,10 +113,10 @@ static void add_field(char **form, const char *name, const char *value)
 {
 	if (value == NULL)
 		return;
-	char *text = escaped(value), *longer = mem_printf("%s&%s=%s", *form, name, text);
+	char *text = percent_encode(value), *longer = mem_printf("%s&%s=%s", *form, name, text);
 	explicit_bzero(text, strlen(text));
 	explicit_bzero(*form, strlen(*form));
-	curl_free(text);
+	free(text);
 	free(*form);
 	*form = longer;
 }

@@ -30,7 +30,5 @@ MUST_CHECK int http_url_split(const char *url, char host[NET_HOST_SIZE], int *po
  * change to another port. */
 bool http_url_same_host(const char *a, const char *b);
 bool http_url_is_https(const char *url);
-/* Percent-encodes TEXT as one component of a path, a query or a form. */
-char *http_url_escape(const char *text);
 
 #endif

@@ -122,7 +122,7 @@ BEGIN {
 	door[++n] = "^idn2";     at[n] = "^proto/monitor/host_name"
 	door[++n] = "^libpsl";   at[n] = "^proto/monitor/domain"
 	door[++n] = "^event2/";  at[n] = "^(proto/base/loop|coordinator/door/|coordinator/api/http/(server|exchange))[_.a-z]*$"
-	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|http_request|http1_first|proxy/)|probe/(browser/driver|link/dial|commands/join|engine/(engine|curl_handles|curl_memory)|net/url|http/)|coordinator/(notify/|signon/request|acme/client)|cli/)"
+	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|http_request|http1_first|percent|proxy/)|probe/(browser/driver|link/dial|commands/join|engine/(engine|curl_handles|curl_memory)|net/url|http/)|coordinator/(notify/|signon/request|acme/client)|cli/)"
 	door[++n] = "^systemd/"; at[n] = "^proto/base/(service|journal)"
 	door[++n] = "^openssl/"; at[n] = "^(proto/(monitor/)?[^/]*|proto/base/encoding.c|(probe|cli)/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
 	door[++n] = "^jansson";  at[n] = "^(proto|probe|cli|coordinator/([^c]|c[^o]|co[^r]))"
@@ -233,6 +233,9 @@ BEGIN {
 	except("probe/engine/curl_handles.c")              # for checks, whose monitor decides every option
 	except("coordinator/notify/channels/submission.c") # SMTP
 	except("probe/link/dial.c probe/link/enroller.c probe/commands/join.c") # to the door: dial_set() sets their options
+
+	job("curl_easy_(un)?escape *[(]", "percent-encoding is done by proto/percent.c")
+	except("proto/percent.c")
 
 	job("f(re)?open *[(]|creat *[(]|O_(CREAT|TRUNC|TMPFILE)|BIO_new_file *[(]", "files are written with file_replace() or file_create()")
 	except("proto/base/file.c")

@@ -10,6 +10,7 @@
 #include "proto/base/html.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "proto/percent.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
@@ -68,6 +69,31 @@ static void each_form_of_base64_is_strict(void **state UNUSED)
 		assert_int_equal(base64_decode(out, text, strlen(text)), cases[i].base64);
 		assert_int_equal(base64url_decode(out, text, strlen(text)), cases[i].base64url);
 		assert_int_equal(base64_decode_prefix(out, text), cases[i].prefix);
+	}
+}
+
+static void components_are_percent_encoded(void **state UNUSED)
+{
+	static const struct {
+		const char *text;
+		size_t n;
+		const char *plain;
+		size_t plain_bytes;
+		bool is_canonical; /* PLAIN is encoded to TEXT */
+	} cases[] = {{"a-._~%2F%20%C3%BC", 17, "a-._~/ ü", 9, true}, {"", 0, "", 0, true},
+		{"abc", 0, "", 0, false}, {"%41%41", 5, "A%4", 3, false},
+		{"+%zz%00a", 8, "+%zz\0a", 6, false}};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		size_t n;
+		char *plain = percent_decode(cases[i].text, cases[i].n, &n),
+		     *text = percent_encode(plain);
+
+		assert_int_equal(n, cases[i].plain_bytes);
+		assert_memory_equal(plain, cases[i].plain, n + 1);
+		assert_int_equal(strcmp(text, cases[i].text) == 0, cases[i].is_canonical);
+		free(plain);
+		free(text);
 	}
 }
 
@@ -162,6 +188,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(bytes_are_encoded),
 		cmocka_unit_test(each_form_of_base64_is_strict),
+		cmocka_unit_test(components_are_percent_encoded),
 		cmocka_unit_test(hex_digits_have_values),
 		cmocka_unit_test(text_is_no_markup),
 		cmocka_unit_test(only_strings_are_text_members),

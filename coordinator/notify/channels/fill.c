@@ -10,8 +10,8 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
+#include "proto/percent.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -101,14 +101,6 @@ static char *value_of(struct facts *facts, const char *name)
 
 /* ---- escaping */
 
-static void add_form(struct buf *out, char c)
-{
-	if (isalnum((unsigned char)c) || strchr("-._~", c))
-		ensure(buf_add(out, &c, 1) == 0);
-	else
-		ensure(buf_printf(out, "%%%02X", (unsigned char)c) == 0);
-}
-
 /* Whether there is room for N more bytes of values. */
 static bool has_room(struct facts *facts, size_t n)
 {
@@ -123,10 +115,14 @@ static void add_value(struct buf *out, char *value, enum fill_place place)
 {
 	if (place == FILL_HEADER)
 		utf8_replace_controls(value, ' ');
-	if (place == FILL_TEXT || place == FILL_HEADER)
+	if (place == FILL_FORM) {
+		char *plain = value;
+
+		value = percent_encode(plain);
+		free(plain);
+	}
+	if (place == FILL_TEXT || place == FILL_HEADER || place == FILL_FORM)
 		ensure(buf_add(out, value, strlen(value)) == 0);
-	for (const char *c = value; *c && place == FILL_FORM; c++)
-		add_form(out, *c);
 	if (place == FILL_MARKUP)
 		ensure(html_escape(out, value, HTML_APOSTROPHES) == 0);
 	free(value);

@@ -12,6 +12,7 @@
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/percent.h"
 #include "quorate/limits.h"
 
 #include <inttypes.h>
@@ -118,10 +119,9 @@ static void *lineworks_open(
 	struct lineworks *l = mem_alloc(sizeof(*l));
 	l->options = o;
 	l->curl = tools->curl;
-	char *room = curl_easy_escape(NULL, o->room, 0);
-	ensure(room);
+	char *room = percent_encode(o->room);
 	l->url = mem_printf("%s/bots/%" PRId64 "/channels/%s/messages", o->api_url, o->bot, room);
-	curl_free(room);
+	free(room);
 	l->key = jwt_key_read(&o->private_key, why);
 	if (l->key &&
 		channel_secret_read(&o->client_secret, l->secret, sizeof(l->secret), why) == 0)

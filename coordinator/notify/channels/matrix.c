@@ -11,6 +11,7 @@
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/percent.h"
 #include "quorate/limits.h"
 #include "quorate/sentence.h"
 
@@ -88,15 +89,14 @@ static void classify_short_lived(const struct post_response *response, struct de
 static char *make_url(const struct matrix_options *o, const char *key)
 {
 	unsigned char hash[SHA256_DIGEST_LENGTH];
-	char transaction[2 * TRANSACTION_BYTES + 1], *room = curl_easy_escape(NULL, o->room_id, 0);
-	ensure(room);
+	char transaction[2 * TRANSACTION_BYTES + 1], *room = percent_encode(o->room_id);
 	SHA256((const unsigned char *)key, strlen(key), hash);
 	hex_encode(transaction, hash, TRANSACTION_BYTES);
 	char *path =
 		mem_printf("/_matrix/client/v3/rooms/%s/send/m.room.message/%s", room, transaction);
 	char *url = post_join_url(o->server_url, path);
 	free(path);
-	curl_free(room);
+	free(room);
 	return url;
 }
 

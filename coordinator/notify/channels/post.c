@@ -7,6 +7,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/http_request.h"
+#include "proto/percent.h"
 #include "quorate/sentence.h"
 
 #include <stdio.h>
@@ -96,10 +97,9 @@ char *post_form(const struct post_pair *form, size_t n)
 	struct buf out;
 	buf_init(&out, INT32_MAX);
 	for (size_t i = 0; i < n; i++) {
-		char *value = curl_easy_escape(NULL, form[i].value, 0);
-		ensure(value &&
-			buf_printf(&out, "%s%s=%s", i ? "&" : "", form[i].name, value) == 0);
-		curl_free(value);
+		char *value = percent_encode(form[i].value);
+		ensure(buf_printf(&out, "%s%s=%s", i ? "&" : "", form[i].name, value) == 0);
+		free(value);
 	}
 	return buf_take(&out);
 }
