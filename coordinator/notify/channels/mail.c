@@ -132,17 +132,15 @@ static void put_part(struct buf *out, const char *boundary, const char *type, co
 
 /* ---- headers */
 
-/* RFC 5322 wants English names, whatever the locale is. */
+/* RFC 5322 wants English names. strftime() gives them, because the coordinator sets no locale. */
 static void put_date(struct buf *out, int64_t wall_ms)
 {
-	static const char days[7][4] = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"},
-			  months[12][4] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug",
-				  "Sep", "Oct", "Nov", "Dec"};
+	char date[64];
 	time_t wall_s = (time_t)(wall_ms / 1000);
 	struct tm tm;
 	gmtime_r(&wall_s, &tm);
-	put(out, "Date: %s, %d %s %d %02d:%02d:%02d +0000\r\n", days[tm.tm_wday], tm.tm_mday,
-		months[tm.tm_mon], tm.tm_year + 1900, tm.tm_hour, tm.tm_min, tm.tm_sec);
+	ensure(strftime(date, sizeof(date), "%a, %d %b %Y %H:%M:%S +0000", &tm) > 0);
+	put(out, "Date: %s\r\n", date);
 }
 
 static void put_recipients(struct buf *out, const struct strings *to)
