@@ -296,9 +296,3 @@ void join_request_clear(struct join_request *r)
 	wipe(r->token);
 	schema_clear(&join_request_schema, r);
 }
-
-bool join_address_is_loopback(const char *address)
-{
-	return strncmp(address, "127.", 4) == 0 || strncmp(address, "[::1]:", 6) == 0 ||
-	       strncmp(address, "localhost:", 10) == 0;
-}

@@ -61,7 +61,6 @@ void join_request_clear(struct join_request *r); /* wipes both */
 
 /* Validates a FIELD_STRINGS: each item is HOST:PORT or [IPV6]:PORT. */
 int join_check_addresses(const void *value, const char **why);
-bool join_address_is_loopback(const char *address); /* ADDRESS is HOST:PORT */
 /* Validates a FIELD_STRINGS: each item is "sha256//" and the base64 of 32 bytes. */
 int join_check_pins(const void *value, const char **why);
 

@@ -104,6 +104,34 @@ int policy_allow(struct policy *policy, const char *cidr, const char **why)
 	return 0;
 }
 
+/* ---- loopback */
+
+bool policy_address_is_loopback(const struct in6_addr *address)
+{
+	return IN6_IS_ADDR_LOOPBACK(address) ||
+	       (IN6_IS_ADDR_V4MAPPED(address) && address->s6_addr[12] == 127);
+}
+
+bool policy_literal_is_loopback(struct url_part host)
+{
+	struct in6_addr address;
+	bool is_v6 = host.n > 2 && host.at[0] == '[' && host.at[host.n - 1] == ']';
+	char *text = is_v6 ? mem_strndup(host.at + 1, host.n - 2)
+			   : mem_printf("::ffff:%.*s", URL_PART(host));
+	bool is_address = (is_v6 || !memchr(host.at, ':', host.n)) &&
+			  inet_pton(AF_INET6, text, &address) == 1;
+
+	free(text);
+	return is_address && policy_address_is_loopback(&address);
+}
+
+bool policy_host_is_loopback(const char *text)
+{
+	const struct url_part host = url_split(text).written_host;
+
+	return url_part_is(host, "localhost") || policy_literal_is_loopback(host);
+}
+
 /* ---- ports */
 
 static int parse_port(const char *text, size_t n)

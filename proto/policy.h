@@ -12,6 +12,7 @@
 #ifndef QUORATE_PROTO_POLICY_H
 #define QUORATE_PROTO_POLICY_H
 
+#include "proto/base/url.h"
 #include "quorate/attr.h"
 
 #include <stdbool.h>
@@ -68,5 +69,13 @@ void policy_copy(struct policy *to, const struct policy *from);
 /* Whether ADDRESS may be contacted. Its port is ignored. */
 bool policy_permits(const struct policy *policy, const struct sockaddr *address);
 bool policy_permits_port(const struct policy *policy, int port);
+
+/* Whether ADDRESS is ::1, or in 127.0.0.0/8. An IPv4 address is given in mapped form. */
+bool policy_address_is_loopback(const struct in6_addr *address);
+/* Whether HOST is such an address as a URL has it: IPv4, or IPv6 in brackets. A name is none. */
+bool policy_literal_is_loopback(struct url_part host);
+/* Whether the host of a URL, or of "host:port", is such an address or "localhost". Other names,
+ * including "localhost.", do not count, because a name server may decide where they lead. */
+bool policy_host_is_loopback(const char *text);
 
 #endif

@@ -7,6 +7,7 @@
 #include "proto/base/permission.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
+#include "proto/policy.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -52,14 +53,6 @@ static char *choose_url(struct client *c, const char *url)
 			c->denied = default_sockets[i];
 	}
 	return mem_strdup(default_url);
-}
-
-static bool is_loopback(const char *url)
-{
-	const struct url_part host = url_split(url).written_host;
-
-	return url_part_is(host, "127.0.0.1") || url_part_is(host, "localhost") ||
-	       url_part_is(host, "[::1]");
 }
 
 static size_t length_without_slashes(const char *url)
@@ -111,7 +104,7 @@ int client_load_url(struct client *c, const struct client_options *options)
 			c->url, default_url);
 		return -1;
 	}
-	c->local = is_loopback(c->url);
+	c->local = policy_host_is_loopback(c->url);
 	return 0;
 }
 

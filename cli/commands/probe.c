@@ -7,6 +7,7 @@
 #include "proto/base/text.h"
 
 #include "proto/joinstring.h"
+#include "proto/policy.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -20,7 +21,7 @@ static void warn_of_loopback(struct cli *cli, const char *line)
 		    join.addresses.n > 0;
 
 	for (size_t i = 0; near && i < join.addresses.n; i++)
-		near = join_address_is_loopback(join.addresses.item[i]);
+		near = policy_host_is_loopback(join.addresses.item[i]);
 	if (near)
 		cli_note(cli,
 			"\n"

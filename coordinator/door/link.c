@@ -16,6 +16,7 @@
 #include "proto/base/mem.h"
 #include "proto/messages.h"
 #include "proto/link/thin_stream.h"
+#include "proto/policy.h"
 
 #include <arpa/inet.h>
 #include <event2/buffer.h>
@@ -166,8 +167,7 @@ static void write_accepted(struct visitor *v)
  * shows. */
 static void note_source(const struct visitor *v)
 {
-	bool is_loopback = IN6_IS_ADDR_LOOPBACK(&v->address) ||
-			   (IN6_IS_ADDR_V4MAPPED(&v->address) && v->address.s6_addr[12] == 127);
+	bool is_loopback = policy_address_is_loopback(&v->address);
 
 	fleet_record_source_address(
 		v->door->c->fleet, v->probe_key, is_loopback ? NULL : visitor_address(v));

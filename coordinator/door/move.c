@@ -5,6 +5,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/joinstring.h"
+#include "proto/policy.h"
 
 #include <event2/listener.h>
 #include <stdlib.h>
@@ -74,7 +75,7 @@ static bool has_moved(const struct door *d, const struct probe *p, bool has_form
 	if (!address)
 		return linked || !has_former_port;
 	return conf->door_addresses.n == 0 || strings_have(&conf->door_addresses, address) ||
-	       join_address_is_loopback(address);
+	       policy_host_is_loopback(address);
 }
 
 void door_move_status(const struct door *d, json_t *status)

@@ -4,6 +4,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/joinstring.h"
+#include "proto/policy.h"
 
 #include <stdlib.h>
 
@@ -28,7 +29,7 @@ struct strings announce_addresses(
 	const struct coordinator_conf *conf, const char *reported, char **own)
 {
 	*own = NULL;
-	if (reported && join_address_is_loopback(reported)) {
+	if (reported && policy_host_is_loopback(reported)) {
 		*own = loopback_address(conf, reported);
 		return (struct strings){own, *own != NULL};
 	}
@@ -37,7 +38,7 @@ struct strings announce_addresses(
 	 * tunnel, it would abandon that.
 	 */
 	for (size_t i = 0; !reported && i < conf->door_addresses.n; i++)
-		if (join_address_is_loopback(conf->door_addresses.item[i]))
+		if (policy_host_is_loopback(conf->door_addresses.item[i]))
 			return (struct strings){0};
 	return conf->door_addresses;
 }

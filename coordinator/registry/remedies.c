@@ -7,6 +7,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
+#include "proto/policy.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -36,12 +37,12 @@ const struct probe *remedies_local_probe(struct registry *r)
  * addresses. */
 static bool is_for_setup(const char *address)
 {
-	static const char *const prefixes[] = {"127.", "0.", "169.254.", "::", "fe80:"};
+	static const char *const prefixes[] = {"0.", "169.254.", "::", "fe80:"};
 
 	for (size_t i = 0; i < ARRAY_LEN(prefixes); i++)
 		if (strncasecmp(address, prefixes[i], strlen(prefixes[i])) == 0)
 			return false;
-	return true;
+	return !policy_host_is_loopback(address);
 }
 
 /* Whether other regions than that of LOCAL would check M too. */

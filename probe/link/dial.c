@@ -14,6 +14,7 @@
 #include "proto/joinstring.h"
 #include "proto/link/preface.h"
 #include "proto/link/thin_stream.h"
+#include "proto/policy.h"
 #include "proto/proxy/proxy.h"
 #include "proto/tls_owner.h"
 
@@ -143,7 +144,7 @@ int dial_set(CURL *easy, const struct dial_config *config, const char *address, 
 	/* libcurl would ask the environment's proxy even for a loopback address. */
 	if (c->proxy)
 		proxy_set(easy, c->proxy, config->proxy_password);
-	else if (join_address_is_loopback(address))
+	else if (policy_host_is_loopback(address))
 		proxy_set(easy, "none", NULL);
 	return 0;
 }

@@ -2,6 +2,7 @@
 #include "probe/link/door_move.h"
 
 #include "proto/base/url.h"
+#include "proto/policy.h"
 
 #include <string.h>
 
@@ -25,7 +26,7 @@ struct strings door_move_addresses(
 
 	if (!working)
 		return list;
-	bool keep = !strings_have(announced, working), local = join_address_is_loopback(working);
+	bool keep = !strings_have(announced, working), local = policy_host_is_loopback(working);
 	for (size_t i = 0; i < announced->n && list.n + keep < JOIN_ADDRESSES_MAX; i++)
 		if (!local ||
 			door_move_has_host(&(struct strings){announced->item + i, 1}, working))

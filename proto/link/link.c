@@ -4,9 +4,9 @@
 
 #include "proto/base/log.h"
 #include "proto/base/url.h"
+#include "proto/policy.h"
 #include "quorate/limits.h"
 
-#include <arpa/inet.h>
 #include <nanomsg/nn.h>
 #include <nanomsg/reqrep.h>
 #include <stdio.h>
@@ -27,13 +27,9 @@ const char *const link_stream_names[] = {"report", "orders", NULL};
 static int check_tcp(const char *rest, const char **why)
 {
 	const struct url url = url_split(rest);
-	char host[URL_HOST_SIZE];
-	struct in_addr v4;
 
 	*why = "tcp:// on loopback only: tcp://127.0.0.1:PORT or tcp://[::1]:PORT";
-	snprintf(host, sizeof host, "%.*s", URL_PART(url.written_host));
-	bool is_v4 = inet_pton(AF_INET, host, &v4) == 1 && ntohl(v4.s_addr) >> 24 == 127;
-	if ((!is_v4 && strcmp(host, "[::1]") != 0) || url.port.at == NULL ||
+	if (!policy_literal_is_loopback(url.written_host) || url.port.at == NULL ||
 		url.host_port.at != rest)
 		return -1;
 	*why = "a port from 1 to 65535";

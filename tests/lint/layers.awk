@@ -46,7 +46,7 @@ BEGIN {
 	allow("proto/monitor", "base schema")
 	allow("proto/proxy", "base")
 	allow("proto", "base schema monitor proxy")
-	allow("proto/link", "base schema")
+	allow("proto/link", "base schema /proto")
 	allow("proto/browser", "base schema")
 	allow("proto/options", "base schema monitor")
 

@@ -416,6 +416,43 @@ static void ports_are_all_or_those_listed(void **state)
 	policy_clear(&policy);
 }
 
+static void loopback_is_parsed(void **state UNUSED)
+{
+	static const struct {
+		const char *text;
+		bool is_loopback, is_literal;
+	} cases[] = {
+		{"127.0.0.1:7443", true, true},
+		{"127.255.255.254", true, true},
+		{"http://127.0.0.2/x", true, true},
+		{"[::1]:7443", true, true},
+		{"https://[0:0::1]", true, true},
+		{"[::ffff:127.0.0.1]:1", true, true},
+		{"localhost:7443", true, false},
+		{"http://LocalHost", true, false},
+		{"127.2.0.192.static.example.net:7443", false, false},
+		{"https://127.2.0.192.static.example.net/", false, false},
+		{"127.0.0.1.example.net", false, false},
+		{"127.0.0.1.", false, false},
+		{"localhost.", false, false},
+		{"localhost.example.net:1", false, false},
+		{"http://127.0.0.1@example.net/", false, false},
+		{"126.255.255.255", false, false},
+		{"128.0.0.0", false, false},
+		{"[127.0.0.1]:1", false, false},
+		{"[::2]:1", false, false},
+		{"[::127.0.0.1]:1", false, false},
+		{"7f00:1", false, false},
+		{"", false, false},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		if (policy_host_is_loopback(cases[i].text) != cases[i].is_loopback ||
+			policy_literal_is_loopback(url_split(cases[i].text).written_host) !=
+				cases[i].is_literal)
+			fail_msg("'%s'", cases[i].text);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -423,6 +460,7 @@ int main(void)
 		cmocka_unit_test(v4_borders_are_exact),
 		cmocka_unit_test(v6_borders_are_exact),
 		cmocka_unit_test(allowed_goes_first),
+		cmocka_unit_test(loopback_is_parsed),
 		cmocka_unit_test(port_texts),
 		cmocka_unit_test(ports_are_all_or_those_listed),
 		cmocka_unit_test(all_of_a_family_may_be_allowed),

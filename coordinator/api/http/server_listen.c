@@ -5,6 +5,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/unix_socket.h"
+#include "proto/policy.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -66,25 +67,21 @@ static socklen_t parse_loopback(const char *text, struct sockaddr_storage *out)
 	struct sockaddr_in *v4 = (struct sockaddr_in *)out;
 	struct sockaddr_in6 *v6 = (struct sockaddr_in6 *)out;
 	const char *colon = strrchr(text, ':');
-	char host[64], *end;
+	char host[URL_HOST_SIZE], *end;
 	long port;
 
-	if (!colon || colon == text || colon - text >= (long)sizeof(host))
+	if (!colon || !policy_literal_is_loopback((struct url_part){text, (size_t)(colon - text)}))
 		return 0;
 	port = strtol(colon + 1, &end, 10);
 	if (colon[1] < '0' || colon[1] > '9' || *end || port > 65535)
 		return 0;
-	memcpy(host, text, (size_t)(colon - text));
-	host[colon - text] = '\0';
+	host_canonical(text, (size_t)(colon - text), host);
 	*out = (struct sockaddr_storage){0};
-	if (inet_pton(AF_INET, host, &v4->sin_addr) == 1 &&
-		ntohl(v4->sin_addr.s_addr) >> 24 == 127) {
+	if (inet_pton(AF_INET, host, &v4->sin_addr) == 1) {
 		v4->sin_family = AF_INET;
 		v4->sin_port = htons((uint16_t)port);
 		return sizeof(*v4);
 	}
-	if (strcmp(host, "[::1]") != 0)
-		return 0;
 	v6->sin6_family = AF_INET6;
 	v6->sin6_addr = in6addr_loopback;
 	v6->sin6_port = htons((uint16_t)port);

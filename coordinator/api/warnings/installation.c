@@ -7,6 +7,7 @@
 #include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/text.h"
+#include "proto/policy.h"
 
 /* A reverse proxy is invisible from here, except that a coordinator without a door and with a
  * public `url` must have one. */
@@ -15,7 +16,7 @@ static const char *obstacle_of_host(const struct coordinator_conf *conf,
 {
 	if (!now->host || (old && text_same(old->host, now->host)))
 		return NULL;
-	if (!conf->door_listen && review_url_is_loopback(conf->url))
+	if (!conf->door_listen && conf->url && policy_host_is_loopback(conf->url))
 		return tr(
 			"this host is not yet served, because the coordinator has no door; set door.listen in coordinator.yml, or use a reverse proxy");
 	if (conf->door_listen && !conf->door_certificate && !conf->door_acme.status_pages)

@@ -62,7 +62,6 @@ void incidents_examine_secret(struct review *v, const struct receivers *rc, cons
 
 /* ---- unchecked.c */
 void unchecked_examine(struct review *v, const struct monitor *old, const struct monitor *now);
-bool review_url_is_loopback(const char *url);
 
 /* ---- unreachable.c */
 /* Looks up the receivers of the channels and senders of NOW that differ from those of OLD, or with

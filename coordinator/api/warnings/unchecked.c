@@ -8,6 +8,7 @@
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/monitor/monitor.h"
+#include "proto/policy.h"
 
 #include <string.h>
 
@@ -123,15 +124,6 @@ static void examine_address(
 
 /* ---- jobs */
 
-bool review_url_is_loopback(const char *url)
-{
-	char host[URL_HOST_SIZE];
-
-	url_host(url ? url : "", host);
-	return strncmp(host, "127.", 4) == 0 || text_same(host, "::1") ||
-	       text_same(host, "localhost");
-}
-
 void unchecked_examine(struct review *v, const struct monitor *old, const struct monitor *now)
 {
 	const struct warning_subject subject = {"monitor", now->organization, now->name, &now->id};
@@ -141,7 +133,8 @@ void unchecked_examine(struct review *v, const struct monitor *old, const struct
 	if (!check_traits(now->type)->witnessed) {
 		if (examine_regions(v, &subject, now))
 			examine_address(v, &subject, now);
-	} else if (!(old && old->type == now->type) && review_url_is_loopback(v->c->conf.url)) {
+	} else if (!(old && old->type == now->type) && v->c->conf.url &&
+		   policy_host_is_loopback(v->c->conf.url)) {
 		findings_add(v, &subject, "heartbeat",
 			tr("its URL has a loopback address, so only jobs on the coordinator's machine can report; for others, the operator has to set 'url' in coordinator.yml"));
 	}
