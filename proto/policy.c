@@ -134,6 +134,9 @@ bool policy_host_is_loopback(const char *text)
 
 /* ---- ports */
 
+/* HTTPS and mail servers. Without any port a policy would permit all of them. */
+const char *const policy_receiver_ports[] = {"443", "465", "587", NULL};
+
 static int parse_port(const char *text, size_t n)
 {
 	char digits[6] = {0};

@@ -69,6 +69,8 @@ void policy_copy(struct policy *to, const struct policy *from);
 /* Whether ADDRESS may be contacted. Its port is ignored. */
 bool policy_permits(const struct policy *policy, const struct sockaddr *address);
 bool policy_permits_port(const struct policy *policy, int port);
+/* The ports that receivers of notifications may use without receivers.ports. Ends with NULL. */
+extern const char *const policy_receiver_ports[];
 
 /* Whether ADDRESS is ::1, or in 127.0.0.0/8. An IPv4 address is given in mapped form. */
 bool policy_address_is_loopback(const struct in6_addr *address);

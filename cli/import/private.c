@@ -121,7 +121,7 @@ static void add_receiver(const struct import *im, struct import_private *p, json
 
 		add_host(p, p->receivers, text);
 		snprintf(number, sizeof(number), "%d", port);
-		if (port > 0 && port != 443 && port != 465 && port != 587)
+		if (port > 0 && name_index(policy_receiver_ports, number, -1) == -1)
 			json_object_set_new(p->ports, number, json_null());
 	}
 }
