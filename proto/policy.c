@@ -177,7 +177,8 @@ bool policy_permits_port(const struct policy *policy, int port)
 	return policy->n_ports == 0;
 }
 
-static bool list_has(const struct cidr *list, size_t n, int family, const unsigned char *address)
+static bool any_cidr_has(
+	const struct cidr *list, size_t n, int family, const unsigned char *address)
 {
 	for (size_t i = 0; i < n; i++)
 		if (list[i].family == family && bits_match(list[i].address, address, list[i].bits))
@@ -234,7 +235,7 @@ void policy_deny(struct policy *policy, const char *address)
 static bool is_learned(const struct policy *policy, int family, const unsigned char *address)
 {
 	size_t n = policy->n_learned < POLICY_LEARNED_MAX ? policy->n_learned : POLICY_LEARNED_MAX;
-	return list_has(policy->learned, n, family, address);
+	return any_cidr_has(policy->learned, n, family, address);
 }
 
 void policy_learn(struct policy *policy, const struct sockaddr *address)
@@ -252,7 +253,7 @@ void policy_learn(struct policy *policy, const struct sockaddr *address)
 
 static bool is_denied(const struct policy *policy, int family, const unsigned char *address)
 {
-	return list_has(policy->deny, policy->n_deny, family, address) ||
+	return any_cidr_has(policy->deny, policy->n_deny, family, address) ||
 	       is_learned(policy, family, address);
 }
 
@@ -313,20 +314,21 @@ void policy_copy(struct policy *to, const struct policy *from)
 static bool v4_is_public(const unsigned char *address)
 {
 	const struct registry *r = registry_get();
-	return !list_has(r->v4, ARRAY_LEN(r->v4), AF_INET, address);
+	return !any_cidr_has(r->v4, ARRAY_LEN(r->v4), AF_INET, address);
 }
 
 static bool v6_is_public(const unsigned char *address)
 {
 	const struct registry *r = registry_get();
-	return (address[0] & 0xe0) == 0x20 && !list_has(r->v6, ARRAY_LEN(r->v6), AF_INET6, address);
+	return (address[0] & 0xe0) == 0x20 &&
+	       !any_cidr_has(r->v6, ARRAY_LEN(r->v6), AF_INET6, address);
 }
 
 static bool permits(const struct policy *policy, int family, const unsigned char *address)
 {
 	static const unsigned char mapped[12] = {[10] = 0xff, [11] = 0xff};
 	static const unsigned char nat64[12] = {0x00, 0x64, 0xff, 0x9b};
-	if (list_has(policy->allow, policy->n_allow, family, address))
+	if (any_cidr_has(policy->allow, policy->n_allow, family, address))
 		return true;
 	if (family == AF_INET6 && memcmp(address, mapped, sizeof(mapped)) == 0)
 		return permits(policy, AF_INET, address + 12);

@@ -5,6 +5,7 @@
 
 #include "proto/base/file.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/policy.h"
 
@@ -132,17 +133,6 @@ int setup_allow_check(struct cli *cli, const struct args *args)
 
 /* ---- the files */
 
-static bool lists_port(const json_t *list, const json_t *port)
-{
-	const json_t *item;
-	size_t i;
-
-	json_array_foreach (list, i, item)
-		if (json_equal(item, port))
-			return true;
-	return false;
-}
-
 /* Adds ITEM, which it takes, unless the list has it. */
 static int add_item(
 	struct cli *cli, struct conf_edit *e, const char *section, const char *key, json_t *item)
@@ -150,7 +140,7 @@ static int add_item(
 	json_t *root = setup_text_parse(e->text);
 	const json_t *list = json_object_get(section ? json_object_get(root, section) : root, key);
 	bool is_listed = text_same(key, "allow") ? lists_network(list, json_string_value(item))
-						 : lists_port(list, item);
+						 : list_has(list, item);
 	char *edited =
 		is_listed ? mem_strdup(e->text) : setup_text_add_item(e->text, section, key, item);
 

@@ -12,6 +12,7 @@
 #include "proto/alert_view.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
 #include "quorate/sentence.h"
@@ -81,17 +82,6 @@ static struct own_problem *find(const struct own_problems *all, const json_t *da
 
 /* ---- channels that fail */
 
-static bool has_item(const json_t *list, const json_t *item)
-{
-	const json_t *one;
-	size_t i;
-
-	json_array_foreach (list, i, one)
-		if (json_equal(one, item))
-			return true;
-	return false;
-}
-
 /* DATA announces the problem of ONE again. The earlier recipients are kept, since they get the
  * recovery, too. */
 static void update(struct own_problems *all, struct own_problem *one, const json_t *data)
@@ -103,7 +93,7 @@ static void update(struct own_problems *all, struct own_problem *one, const json
 	size_t i;
 
 	json_array_foreach (earlier, i, name)
-		if (!has_item(recipients, name))
+		if (!list_has(recipients, name))
 			json_array_append(recipients, name);
 	if (!earlier)
 		json_object_del(merged, "recipients");

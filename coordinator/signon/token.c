@@ -256,13 +256,8 @@ static const struct algorithm *check_header(const json_t *header, struct oidc_er
 
 bool claim_has(const json_t *value, const char *text)
 {
-	const json_t *item;
-	size_t i;
-
-	json_array_foreach (value, i, item)
-		if (json_is_string(item) && strcmp(json_string_value(item), text) == 0)
-			return true;
-	return json_is_string(value) && strcmp(json_string_value(value), text) == 0;
+	return list_has_text(value, text) ||
+	       (json_is_string(value) && strcmp(json_string_value(value), text) == 0);
 }
 
 /* A token for several audiences has to say which of them it was issued to. */

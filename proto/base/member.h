@@ -41,6 +41,26 @@ static inline json_t *item_with(const json_t *list, const char *name, const char
 	return NULL;
 }
 
+static inline bool list_has(const json_t *list, const json_t *item)
+{
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (json_equal(json_array_get(list, i), item))
+			return true;
+	return false;
+}
+
+/* Whether LIST has the string TEXT. False if TEXT is NULL. */
+static inline bool list_has_text(const json_t *list, const char *text)
+{
+	for (size_t i = 0; text && i < json_array_size(list); i++) {
+		const char *item = json_string_value(json_array_get(list, i));
+
+		if (item && strcmp(item, text) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* 0 if the member is no integer. */
 static inline json_int_t member_int(const json_t *object, const char *name)
 {

@@ -164,6 +164,27 @@ static void only_strings_are_text_members(void **state UNUSED)
 	}
 }
 
+static void lists_have_items(void **state UNUSED)
+{
+	static const struct {
+		const char *list;
+		bool has;
+	} cases[] = {{"[\"1\"]", true}, {"[null, \"2\", \"1\"]", true}, {"[1]", false},
+		{"[\"10\"]", false}, {"[[\"1\"]]", false}, {"[]", false}, {"\"1\"", false},
+		{"no list", false}};
+	json_t *item = json_string("1");
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		json_t *list = json_loads(cases[i].list, JSON_DECODE_ANY, NULL);
+
+		assert_int_equal(list_has(list, item), cases[i].has);
+		assert_int_equal(list_has_text(list, "1"), cases[i].has);
+		assert_false(list_has_text(list, NULL));
+		json_decref(list);
+	}
+	json_decref(item);
+}
+
 static void units_agree_with_durations(void **state UNUSED)
 {
 	static const struct {
@@ -192,6 +213,7 @@ int main(void)
 		cmocka_unit_test(hex_digits_have_values),
 		cmocka_unit_test(text_is_no_markup),
 		cmocka_unit_test(only_strings_are_text_members),
+		cmocka_unit_test(lists_have_items),
 		cmocka_unit_test(units_agree_with_durations),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -31,17 +31,6 @@ static bool is_written(const struct receivers_versions *s, const char *list, con
 	return !json_equal(item_in(s->document, list, name), item_in(s->old_document, list, name));
 }
 
-static bool lists_name(const json_t *list, const char *name)
-{
-	const json_t *one;
-	size_t i;
-
-	json_array_foreach (list, i, one)
-		if (text_same(json_string_value(one), name))
-			return true;
-	return false;
-}
-
 /* ---- channels and rotas */
 
 /* The warning about such a rota is enough. */
@@ -161,8 +150,8 @@ void unused_examine(struct review *v, const struct receivers *old, const struct 
 	size_t i;
 
 	json_array_foreach (after, i, name)
-		examine_unused(
-			&s, json_string_value(name), lists_name(before, json_string_value(name)));
+		examine_unused(&s, json_string_value(name),
+			list_has_text(before, json_string_value(name)));
 	for (i = 0; i < now->routes.n; i++)
 		examine_route(&s, (const struct alert_route *)now->routes.item + i);
 	json_decref(before);

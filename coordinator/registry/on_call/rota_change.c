@@ -20,12 +20,8 @@
 
 bool receivers_item_was_called(const json_t *channel, const char *name)
 {
-	const json_t *formerly = json_object_get(channel, "formerly"), *one;
-	size_t i;
-	json_array_foreach (formerly, i, one)
-		if (text_same(json_string_value(one), name))
-			return true;
-	return text_same(json_string_value(formerly), name);
+	const json_t *formerly = json_object_get(channel, "formerly");
+	return list_has_text(formerly, name) || text_same(json_string_value(formerly), name);
 }
 
 char *receivers_present_name(const struct receivers *rc, const char *name)

@@ -323,17 +323,6 @@ static bool supports(const struct witness *one, enum alert_kind kind)
 	return kind == ALERT_SLOW ? counts(one) && level_of(&one->vote) == LEVEL_SLOW : fails(one);
 }
 
-static bool has_region(const json_t *change, const char *region)
-{
-	const json_t *name;
-	size_t i;
-
-	json_array_foreach (json_object_get(change, "regions"), i, name)
-		if (text_same(json_string_value(name), region))
-			return true;
-	return false;
-}
-
 /*
  * The changes that the newest result of ONE still shows, as a new reference. A voter that has not
  * worked since a restart has no finding, and takes its region's from the alert's STORED ones.
@@ -351,7 +340,8 @@ static json_t *present_changes(
 		return out;
 	compact_result_read(one->evidence->compact, &wd->id, &newest);
 	json_array_foreach (candidates, i, change)
-		if ((d->finding || has_region(change, one->region)) &&
+		if ((d->finding ||
+			    list_has_text(json_object_get(change, "regions"), one->region)) &&
 			((d->finding && is_edit(change)) ||
 				changes_is_shown_by(change, &wd->entry->m, &newest.result)))
 			json_array_append(out, change);
