@@ -82,8 +82,6 @@ void transaction_join(struct transaction *t, struct plan *plan);
 /* Returns -1 if P has problems, including earlier ones. */
 MUST_CHECK int transaction_check(struct transaction *t, struct problems *p);
 
-/* The registered monitor M as T would leave it: M itself, its new version, or NULL. */
-const struct monitor *transaction_monitor(struct transaction *t, const struct monitor *m);
 /* The staged objects in their order, without the monitors; AFTER NULL: the first. */
 const struct staged *transaction_next(const struct transaction *t, const struct staged *after);
 /* [{"path", "from", "to"}] as in the audit log, without secrets. A new reference. */

@@ -31,14 +31,6 @@ bool staged_supersedes(const struct registry *r, const struct monitor *m)
 	return plan_marked(marks_of(r->entered), 'i', NULL, id_format(&m->id, id)) != NULL;
 }
 
-const struct monitor *transaction_monitor(struct transaction *t, const struct monitor *m)
-{
-	char id[ID_TEXT_SIZE];
-	const struct plan_item *item = plan_marked(marks_of(t), 'i', NULL, id_format(&m->id, id));
-
-	return !item ? m : item->kind == PLAN_REMOVE ? NULL : &item->m;
-}
-
 bool staged_has_monitor(struct registry *r, const char *id)
 {
 	const struct plan_item *item = plan_marked(marks_of(r->entered), 'i', NULL, id);
