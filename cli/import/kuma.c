@@ -532,6 +532,10 @@ static void convert_backup(struct import *im, json_t *backup, json_t *tables)
 				   "uses", "shown", "domains", "tables", tables));
 	json_array_foreach (list, i, monitor)
 		convert_monitor(im, monitor);
+	/* Each Uptime Kuma counts its ids from 1. */
+	if (!im->options.prefix)
+		import_remark(
+			im, "A second Uptime Kuma needs --prefix, or it replaces the first one.");
 	kuma_convert_maintenance(im);
 	if (im->options.all) {
 		kuma_convert_notifications(im);

@@ -462,8 +462,6 @@ const struct translation catalog_ja[] = {
 		"このチャネルにはまだアラートが届きません。ルートの 'to' に指定してください"},
 	{"no member of the rota '%s' has '%s', so '%s' uses their other ways; add it to the people",
 		"当番表 '%s' には '%s' を持つメンバーがいないため、'%s' はほかの連絡方法を使います。担当者に追加してください"},
-	{"it replaces a monitor with this id that has another name and target; if it is from a second Uptime Kuma, import that with --prefix, and apply the first one's file again",
-		"名前も対象も異なる、同じ ID のモニターを置き換えます。2 台目の Uptime Kuma のものであれば、--prefix を付けてインポートし、1 台目のファイルをもう一度適用してください"},
 	{"no channel would be notified of an outage, because its organization does not yet have one; add one there, or add the organization to 'organizations' of a route of 'default'",
 		"この組織にはまだチャネルがないため、障害はどのチャネルにも通知されません。この組織にチャネルを追加するか、'default' のルートの 'organizations' にこの組織を追加してください"},
 	{"; add it first, unless it is in coordinator.yml, whose channels need no route",

@@ -123,16 +123,15 @@ def test_import_kuma_settings(lab: Lab) -> None:
 
 @needs(seconds=2)
 def test_import_second_kuma(lab: Lab) -> None:
-    """A second Uptime Kuma gets a warning. With a prefix, it changes nothing of the first."""
+    """The report warns of a second Uptime Kuma. With a prefix, that changes nothing of the first."""
     c = lab.coordinator().start()
     chat = {**CHAT, "isDefault": True}
-    convert(lab, c, [{"name": "photos", "to": [1], "domain_expiry_notification": 1}], [chat])
+    _, report = convert(lab, c, [{"name": "photos", "to": [1], "domain_expiry_notification": 1}], [chat])
+    check("needs --prefix" in report.partition("---- Details")[0], report)
     run(lab, c, "sh secrets.sh && quorate apply -f kuma.json")
-    for name, url, warns in (("shop", "https://shop.example.com/", True), ("renamed", MONITOR["url"], False)):
-        file, _ = convert(lab, c, [{"name": name, "url": url}], [])
-        equal("--prefix" in lab.cli(c, "apply", "--dry-run", "-f", "-", input=json.dumps(file)).stderr, warns, f"the warning for {name}")
-    file, _ = convert(lab, c, [{"name": "photos", "to": [1], "domain_expiry_notification": 1}, {"name": "printer", "to": [2]}], [chat, {"type": "signal"}],
-                      options="--prefix office")
+    file, report = convert(lab, c, [{"name": "photos", "to": [1], "domain_expiry_notification": 1}, {"name": "printer", "to": [2]}], [chat, {"type": "signal"}],
+                           options="--prefix office")
+    check("needs --prefix" not in report, report)
     run(lab, c, "sh secrets.sh")
     applied = c.api.must("POST", "/api/v1/apply", file)
     equal({one["kind"] for one in applied["items"] + applied["objects"]}, {"create"}, f"the changes of {file}")

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/warnings/internal.h"
 
-#include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/task.h"
-#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -54,24 +52,8 @@ void review_add_receivers(
 	reach_change_add_receivers(v->reach, old, now);
 }
 
-/* Each Uptime Kuma counts its ids from 1. */
-static void examine_replacement(
-	struct review *v, const struct monitor *old, const struct monitor *now)
-{
-	if (v->is_apply && now->external_id && strstr(now->external_id, "uptime-kuma-") &&
-		!text_same(old->name, now->name) &&
-		(old->type != now->type || !text_same(old->target, now->target)))
-		findings_add(v,
-			&(struct warning_subject){
-				"monitor", now->organization, now->name, &now->id},
-			"external_id",
-			tr("it replaces a monitor with this id that has another name and target; if it is from a second Uptime Kuma, import that with --prefix, and apply the first one's file again"));
-}
-
 void review_add_monitor(struct review *v, const struct monitor *old, const struct monitor *now)
 {
-	if (old && now)
-		examine_replacement(v, old, now);
 	if (now)
 		unchecked_examine(v, old, now);
 	reach_change_add_monitor(v->reach, old, now);
