@@ -16,6 +16,16 @@ static const struct {
 	{"this label silences nothing without a silent route; add one: quorate route add quiet 'labels={notify: nobody}' silent=true --org %s",
 		"%.0sThis label silences nothing without a silent route. The monitor's form can add one.",
 		"%.0s誰にも通知しないルートがないため、このラベルでは通知は止まりません。ルートはモニターのフォームで追加できます。"},
+	/* ---- lists */
+	{"line %d is not UTF-8; name the character set with --charset, such as windows-1252 or Shift_JIS, or save it as 'CSV UTF-8'",
+		"Line %d is not UTF-8. Enter the character set, such as windows-1252 or Shift_JIS, or save the file as 'CSV UTF-8'.",
+		"%d 行目が UTF-8 ではありません。文字コード（Shift_JIS、windows-1252 など）を入力するか、「CSV UTF-8」として保存してください。"},
+	{"its byte order mark says %s, not %s; omit --charset",
+		"The file's byte order mark says %s, not %s. Leave the character set empty.",
+		"BOM によると、このファイルは %s で、%s ではありません。文字コードを空欄にしてください。"},
+	{"is valid UTF-8, which reading it as %s would garble; omit --charset, or save it as 'CSV UTF-8'",
+		"The file is valid UTF-8, which reading it as %s would garble. Leave the character set empty.",
+		"正しい UTF-8 のため、%s として読むと文字化けします。文字コードを空欄にしてください。"},
 	/* ---- the decoder */
 	{"is required; accepted: %s",
 		"This field is required.", "この項目は必須です。"},

@@ -129,6 +129,27 @@ def test_pasted_list_says_what_it_chose(lab: Lab) -> None:
     check(c.api.must("GET", f"{V1}/monitors/Caf%C3%A9")["expect"]["follow"], "a keyword has replaced the dashboard's default of following redirects")
 
 
+@needs("browser", "slow", seconds=15)
+def test_list_file_in_dashboard(lab: Lab) -> None:
+    """The dashboard asks for the character set of a file that is not Unicode, in the words of its form."""
+    c, browser = start(lab)
+    with open(lab.file("sites.csv"), "wb") as file:
+        file.write(list_in("髙橋の予約表①", "CP932"))
+    visit(browser, "/new")
+    browser.click("main details summary")
+    browser.type("input[type=file]", lab.file("sites.csv"))
+    press(browser, "Read file")
+    browser.wait_text("main details", "Line 2 is not UTF-8. Enter the character set")
+    check(all("422" in message for message in browser.messages()), "the browser complains only of the refusal")
+    fill(browser, "Character set", "Shift_JIS")
+    press(browser, "Read file")
+    browser.wait_text(".rows", "new")
+    look(browser, "rows-file")
+    press(browser, "Create monitor")
+    browser.wait_run("the overview", "return location.pathname === '/'")
+    equal([m[0] for m in stored(c)], ["髙橋の予約表①"], "the names")
+
+
 @needs(check=True)
 def test_list_exceeds_quota(lab: Lab) -> None:
     """Rows or URLs that together exceed a quota create nothing. A name that exists does not count twice."""

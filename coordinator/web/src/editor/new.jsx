@@ -14,10 +14,11 @@ import { firstTarget } from '../start/first_target.js';
 import { asType, blankForm, nameOf } from '../targets.js';
 import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
+import { Field } from '../ui/field.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Editor, editable, useNewDraft } from './editor.jsx';
 import { NoEditor, Pending } from './gate.jsx';
-import { decidedBy, isSingle, parseList, without } from './list.js';
+import { decidedBy, isSingle, parseList, parseListFile, without } from './list.js';
 import { List } from './rows.jsx';
 import { TypeList } from './types.jsx';
 /** @import { Schema } from '../forms/types' */
@@ -61,19 +62,55 @@ function Duplicate({ schema, id }) {
   );
 }
 
-/** BEGIN opens the editor, and checks the monitor if it was pasted. @param {{ schema: Schema, begin: (monitor: EditedMonitor, pasted: boolean) => void }} props */
-function Paste({ schema, begin }) {
-  const [text, setText] = useState(firstTarget.text),
-    [asked, setAsked] = useState(/** @type {{ text: string, turn: number, list?: ParsedList }} */ ({ text: '', turn: 0 })),
-    turns = useRef(0),
-    refusal = useRefusal();
-  const current = asked.text === text ? asked.list : undefined,
-    errors = current?.errors ?? [];
-  const mistake = [
-    ...(current?.items.length === 0 && errors.length === 0 ? [t('rows_none')] : []),
+/** The errors of LIST, one in each line. @param {ParsedList | undefined} list */
+function mistakesOf(list) {
+  const errors = list?.errors ?? [];
+  return [
+    ...(list?.items.length === 0 && errors.length === 0 ? [t('rows_none')] : []),
     ...errors.slice(0, ERRORS_SHOWN).map((x) => t('line_error', x)),
     ...(errors.length > ERRORS_SHOWN ? [t('line_errors_more', { n: errors.length - ERRORS_SHOWN })] : []),
   ].join('\n');
+}
+
+/** A file is sent as bytes, because the browser would read any character set as UTF-8. @param {{ list?: ParsedList, show: (list?: ParsedList) => void }} props */
+function ListFile({ list, show }) {
+  const [file, setFile] = useState(/** @type {File | undefined} */ (undefined)),
+    [charset, setCharset] = useState(''),
+    refusal = useRefusal();
+  const submit = async () => {
+    show(); // the rows of an earlier file must not stay beside an error
+    if (file) show(await parseListFile(file, charset.trim()));
+  };
+  return (
+    <details class="fold">
+      <summary>{t('list_from_file')}</summary>
+      <Form refusal={refusal} submit={submit}>
+        <Field label={t('list_file')} required value={file} error={mistakesOf(list)}>
+          {(attributes) => <input {...attributes} type="file" required onChange={(event) => setFile(event.currentTarget.files?.[0])} />}
+        </Field>
+        <Field
+          label={t('list_charset')}
+          hint={t('list_charset_hint')}
+          list={['windows-1252', 'Shift_JIS']}
+          value={charset}
+          write={setCharset}
+        />
+        <div>
+          <Button type="submit">{t('list_read')}</Button>
+        </div>
+      </Form>
+    </details>
+  );
+}
+
+/** BEGIN opens the editor, and checks the monitor if it was pasted. @param {{ schema: Schema, begin: (monitor: EditedMonitor, pasted: boolean) => void }} props */
+function Paste({ schema, begin }) {
+  const [text, setText] = useState(firstTarget.text),
+    [asked, setAsked] = useState(/** @type {{ text?: string, turn: number, list?: ParsedList }} */ ({ text: '', turn: 0 })),
+    turns = useRef(0),
+    refusal = useRefusal();
+  const current = asked.text === text ? asked.list : undefined,
+    mistake = mistakesOf(current);
   /** Only the response to the last request is used. @param {(list: ParsedList, turn: number, decided: string[]) => void} use */
   const read = (use) => {
     const turn = ++turns.current;
@@ -124,6 +161,7 @@ function Paste({ schema, begin }) {
         </p>
         <small id="what-hint">{t('new_hint')}</small>
       </Form>
+      <ListFile list={asked.text === undefined ? asked.list : undefined} show={(list) => setAsked({ turn: ++turns.current, list })} />
       {asked.list?.items.length ? <List key={asked.turn} list={asked.list} /> : <TypeList {...{ schema, choose }} />}
     </>
   );
