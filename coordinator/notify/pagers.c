@@ -11,6 +11,8 @@
 
 /* How often a resolve tests whether another channel still holds its key. */
 #define HELD_KEY_RETRY_MS 30000
+/* How often a trigger tests whether the resolve before it has ended. */
+#define IN_FLIGHT_RETRY_MS 500
 
 /* Takes ownership of VALUE. */
 static uint64_t hash_of_json(json_t *value)
@@ -99,16 +101,36 @@ bool notify_is_removed_pager(const struct notify *n, const char *channel)
 	return c && c->kept;
 }
 
-bool removed_pager_postpones(struct delivery_queue *queue)
+static bool resolves_held_key(const struct delivery_queue *queue)
 {
 	const struct notify_planner *planner = &queue->channel->notify->planner;
 	const struct content *head = queue->first->content;
 
-	if (!queue->channel->kept || head->type != EVENT_CLOSED || head->shares_incident ||
-		!planner->is_key_held || !planner->is_key_held(planner->arg, queue->alert))
+	return head->type == EVENT_CLOSED && !head->shares_incident && planner->is_key_held &&
+	       planner->is_key_held(planner->arg, queue->alert);
+}
+
+static bool would_overtake_resolve(const struct delivery_queue *queue)
+{
+	const struct notify *n = queue->channel->notify;
+
+	if (n->n_removed_pagers == 0 || !channel_is_pager(queue->channel))
+		return false;
+	for (const struct channel *c = n->channels; c; c = c->next)
+		for (const struct delivery_queue *q = c->kept ? c->queues : NULL; q; q = q->hh.next)
+			if (q->state == QUEUE_SENDING && strcmp(q->alert, queue->alert) == 0)
+				return true;
+	return false;
+}
+
+bool removed_pager_postpones(struct delivery_queue *queue)
+{
+	bool is_removed = queue->channel->kept != NULL;
+
+	if (is_removed ? !resolves_held_key(queue) : !would_overtake_resolve(queue))
 		return false;
 	delivery_queue_move(queue, QUEUE_ALONE);
-	timer_set(&queue->timer, HELD_KEY_RETRY_MS);
+	timer_set(&queue->timer, is_removed ? HELD_KEY_RETRY_MS : IN_FLIGHT_RETRY_MS);
 	return true;
 }
 

@@ -35,7 +35,8 @@ void removed_pager_forget(struct channel *c);
 bool removed_pager_is_needed(const struct channel *c);
 /*
  * Delays the head of QUEUE, and returns true, if it would resolve a key that a current channel has
- * triggered since. Both channels may lead to the same service.
+ * triggered since, or trigger a key whose resolve is in flight. Both channels may lead to the
+ * same service.
  */
 bool removed_pager_postpones(struct delivery_queue *queue);
 /* Why C must send nothing; NULL: it may. */

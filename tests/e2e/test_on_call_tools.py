@@ -1,13 +1,18 @@
 # SPDX-License-Identifier: MIT
 """Webhooks with the format pager, set up as docs/on-call-tools.md says. Scripted receivers stand in for the tools."""
 import json
+import threading
 
 import yaml
 
-from lab import Lab, check, equal
+from lab import Lab, check, equal, stays, wait_for
 from needs import needs
+from pager import Pager, accepted
 from peers import Receiver
+from released import NOW, Released
+from test_outbox import reload
 from test_pages import blocks
+from test_stream_position import open_alert
 
 V1 = "/api/v1"
 # The fields with the action and the key, and the actions that open and close.
@@ -55,9 +60,10 @@ def test_on_call_organization(lab: Lab) -> None:
     check("テスト" in tool.deliveries[0].json["title"], "a Japanese title")
 
 
-@needs(seconds=3)
+@needs("released", seconds=3)
 def test_pager_body_with_mistake(lab: Lab) -> None:
-    """A pager's body that begins like JSON and is not is refused, whether the channel or the secret comes last."""
+    """A pager's body that begins like JSON and is not is refused, whether the channel or the secret comes last.
+    A stored one prevents no other change."""
     tool = Receiver(lab, "tool")
     c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [tool.port]}).start()
     mistake = '{"{{action}}": "{{key}}",}'
@@ -70,4 +76,45 @@ def test_pager_body_with_mistake(lab: Lab) -> None:
     for response in refused:
         equal(response.status, 422, "a stray comma")
         check("invalid JSON at line 1, column 26" in str(response.json), f"the place of the mistake: {response.json}")
-    c.api.must("PUT", f"{V1}/secrets/good", {"value": "{{action}} {{key}}"})
+    for text in ("{{action}} {{key}}", "[quorate] {{action}} {{key}}"):
+        c.api.must("PUT", f"{V1}/secrets/good", {"value": text})
+
+    c.stop()
+    Released().run(c).start().api.must("PUT", f"{V1}/secrets/good", {"value": mistake})
+    c.stop()
+    stored = NOW.run(c).start().api.must("GET", f"{V1}/receivers/default")["channels"]
+    c.api.must("PUT", f"{V1}/receivers/default", {"channels": [*stored, {"name": "chat", "slack": {"secret": "url"}}]})
+
+
+class SlowPager(Pager):
+    """It completes the resolve that follows hold() only when .released is set."""
+
+    def hold(self) -> None:
+        self.holding, self.released = threading.Event(), threading.Event()
+        self.answer = 0
+
+    def judge(self) -> tuple[int, dict[str, str]]:
+        if self.answer == 0:
+            self.answer = 200
+            self.holding.set()
+            self.released.wait(60)
+        return 200, {}
+
+
+@needs(seconds=8)
+def test_pager_added_during_resolve(lab: Lab) -> None:
+    """The trigger of a new pager does not overtake the resolve of a removed one, which would end the incident of a lasting outage."""
+    pager = SlowPager(lab, "old")
+    c = lab.coordinator(channels=[pager.channel]).start()
+    lab.wait_settled(c)
+    open_alert(c, "shop")
+    key, = wait_for(lambda: [k for k in pager.incidents() if not k.startswith("quorate-")], "the page", 60)
+    wait_for(lambda: c.status()["outbox"]["pending"] == 0, "its delivery")
+    pager.hold()
+    reload(c, channels=[])
+    wait_for(pager.holding.is_set, "the resolve")
+    reload(c, channels=[{**pager.channel, "name": "new"}])
+    wait_for(lambda: c.status()["outbox"]["pending"] == 2 or len(accepted(pager)[key]) > 1, "the next trigger")
+    stays(lambda: accepted(pager)[key] == ["trigger"], "no request overtakes the resolve", 1.5)
+    pager.released.set()
+    wait_for(lambda: accepted(pager)[key] == ["trigger", "resolve", "trigger"], "an open incident")
