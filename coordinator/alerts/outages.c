@@ -11,6 +11,7 @@
 #include "coordinator/alerts/shown_cause.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/reporting/objectives.h"
+#include "coordinator/messages/notification_words.h"
 #include "proto/base/clock.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
@@ -136,7 +137,7 @@ static enum cause classify_cause(const struct subject_state *s)
 
 	if (o->in_maintenance && !s->view) /* maintenance uses no error budget */
 		return CAUSE_NONE;
-	if (s->view && s->view->kind == ALERT_DOWN && s->view->doc.reason.unconfirmed)
+	if (s->view && s->view->doc.reason.unconfirmed && notification_is_about_job(&s->view->doc))
 		return CAUSE_NONE; /* nor does the excused report of a job */
 	if (outage_is_handled(o))
 		return CAUSE_HANDLED;

@@ -100,8 +100,8 @@ static bool is_replaced(
 }
 
 /*
- * Without its file, the next start would know neither the wait nor the page. So this process goes on
- * until the database responds, and then resolves the incident itself.
+ * Without its file, the next start would know neither the wait nor the page. So this process goes
+ * on until the database responds, and then resolves the incident itself.
  */
 static void wait_for_database(
 	struct coordinator *c, const struct store_place *place, struct database_page *page)

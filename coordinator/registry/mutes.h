@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Mutes: from now until a time, nobody is notified of the alerts of some monitors (law 7 of
- * core/planner/planner.h). States, the ledger and status pages are not affected. Neither are alerts,
- * except that a parent which is muted as new holds back only muted children.
+ * core/planner/planner.h). States, the ledger and status pages are not affected. Neither are
+ * alerts, except that a parent which is muted as new holds back only muted children.
  */
 #ifndef QUORATE_REGISTRY_MUTES_H
 #define QUORATE_REGISTRY_MUTES_H

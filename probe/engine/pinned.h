@@ -9,7 +9,7 @@
 /* Whether CHECK has to reach the target at one address, and HOST is the target's host. If so, FOUND
  * receives it. */
 bool check_pinned(const struct check *check, const char *host, struct addresses *found);
-/* If FOUND, the addresses of a host to which a redirect leads, include that one, removes the rest. */
+/* FOUND has the addresses of a redirect's host. If they include that one, removes the rest. */
 void check_keep_pinned(const struct check *check, struct addresses *found);
 
 #endif

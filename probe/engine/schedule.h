@@ -18,7 +18,7 @@ struct cadence {
 };
 /* The first start after NOW_MS, without jitter. Missed starts are not made up for. */
 int64_t cadence_next(const struct cadence *c, int64_t now_ms);
-/* The jitter of one start, from 0 to 2 % of the interval, and at most 1.2 s. RANDOM is any number. */
+/* The jitter of one start, up to 2 % of the interval and 1.2 s. RANDOM is any number. */
 int64_t cadence_jitter(const struct cadence *c, uint64_t random);
 
 struct schedule;

@@ -6,7 +6,7 @@ set -eu
 objects=${1:?usage: calls.sh FOLDER}
 # probe/engine finds the check types, coordinator/notify the channel types, coordinator/store its backends and coordinator/api the
 # routes of its subdirectories in tables: these calls back are the plugs for new ones.
-plug='^(check_type_find|channel_types|channel_type_of|sqlite_backend|memory_backend|postgres_backend|overview_resource|region_status_resource|latest_checks_resource|openapi_resource)$'
+plug='^(check_type_find|channel_types|channel_type_of|channel_type_written|sqlite_backend|memory_backend|postgres_backend|overview_resource|region_status_resource|latest_checks_resource|openapi_resource)$'
 # These directories only group files by subject, and count as their parent. The planner is a layer.
 subject='^coordinator/(core|verdicts|registry)/'
 
