@@ -184,14 +184,18 @@ bool job_resume(struct heartbeat_job *job, const struct schedule *s, int64_t unt
 			job->started_wall_ms = until_wall_ms;
 		return true;
 	}
-	if (!job->owed && end_due(job, s) <= until_wall_ms) {
-		await_next(job,
-			until_wall_ms > job->since_wall_ms ? until_wall_ms : job->since_wall_ms);
-		return true;
+	bool was_due_meanwhile = !job->owed && end_due(job, s) <= until_wall_ms,
+	     is_excused = was_due_meanwhile || (job->owed && job->excuse == EXCUSE_OFFLINE);
+
+	if (is_excused) {
+		job->owed = true;
+		job->excuse = EXCUSE_OFFLINE;
+		job->excused_until_wall_ms = until_wall_ms;
 	}
 	postponed_wall_ms = later(until_wall_ms, schedule_grace_ms(s, job_due(job, s)));
-	if (job->postponed_wall_ms != UNSET || postponed_wall_ms <= job_deadline(job, s))
-		return false;
+	if (!was_due_meanwhile &&
+		(job->postponed_wall_ms != UNSET || postponed_wall_ms <= job_deadline(job, s)))
+		return is_excused;
 	job->postponed_wall_ms = postponed_wall_ms;
 	return true;
 }

@@ -11,10 +11,10 @@
  *   MISSING   NEW, UP    a report was due, and the grace time is over
  *   TOO_LONG  NEW, UP    a start was reported, and the job has not ended within its time
  *
- * Only a success leads back to UP. A report that becomes due while a coordinator runs is *owed*,
- * and no restart forgives it. One that becomes due while none can be reached may have been lost,
- * and is forgiven: job_resume(). While it is excused, or its alert is acknowledged or closed by
- * hand, a failing job can also become MISSING or TOO_LONG: job_fail_again().
+ * Only a success leads back to UP. A report that has become due is *owed*, and no restart forgives
+ * it. One that becomes due while no coordinator can be reached may have been lost, and is excused:
+ * job_resume(). While it is excused, or its alert is acknowledged or closed by hand, a failing job
+ * can also become MISSING or TOO_LONG: job_fail_again().
  */
 #ifndef QUORATE_JOBS_JOB_H
 #define QUORATE_JOBS_JOB_H
@@ -50,7 +50,7 @@ struct heartbeat_job {
 	/* how long the job took that has ended last; UNSET: its start was not reported */
 	int64_t ran_ms;
 	int64_t exit_status;       /* of the job that has ended last; UNSET: it was not reported */
-	bool owed;                 /* the next report became due while a coordinator ran */
+	bool owed;                 /* the next report has become due */
 	int64_t postponed_wall_ms; /* the deadline that job_resume() has granted; UNSET: none */
 	int64_t failed_wall_ms;    /* the latest failure that was noticed; UNSET: none */
 	int excuse;                /* enum job_excuse */
@@ -74,9 +74,9 @@ int64_t job_next_change(const struct heartbeat_job *job, const struct schedule *
 bool job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_wall_ms);
 /*
  * Reports may have been lost between the last job_tick() and UNTIL_WALL_MS. A report that became
- * due meanwhile is forgiven. Any other one gets a grace time from UNTIL_WALL_MS on, but only once,
- * so that repeated restarts cannot suppress its alert. If the clock was put back, or that of the
- * previous coordinator was ahead, the wait begins again at UNTIL_WALL_MS.
+ * due meanwhile is excused. Each report gets a grace time from UNTIL_WALL_MS on, but only once
+ * after it was due, so that repeated restarts cannot suppress its alert. If the clock was put back,
+ * or that of the previous coordinator was ahead, the wait begins again at UNTIL_WALL_MS.
  */
 bool job_resume(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms);
 /* The monitor was paused or had another schedule until UNTIL_WALL_MS. Forgives what was due before,

@@ -277,6 +277,8 @@ enum monitor_state verdicts_public_state(
 
 	if (!wd)
 		return state;
+	if (wd->is_excused && state == STATE_DOWN) /* as in the ledger */
+		return STATE_UNDETERMINED;
 	/*
 	 * An outage lasts until enough probes have seen its end, also if its alert was closed by
 	 * hand.

@@ -111,7 +111,7 @@ bool verdicts_is_partial(const struct verdicts *v, const struct id *monitor);
 /*
  * Like verdicts_state(), but as visitors of the target experience it. DEGRADED: the target is slow,
  * loses packets or has a partial outage; with other warnings it is UP. DOWN includes an outage that
- * is older than the current maintenance.
+ * is older than the current maintenance, but no job whose missing report is excused.
  */
 enum monitor_state verdicts_public_state(
 	struct verdicts *v, const struct id *monitor, int64_t *since_wall_ms);

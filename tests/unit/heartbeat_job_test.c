@@ -190,11 +190,10 @@ static void test_stories(void **state UNUSED)
 			JOB_UP},
 		/* Silence is no evidence about a time in which nobody could report. */
 		{"lost when it was due", "30 3 * * *",
-			{{DAY("03:31:00"), '0'}, {NEXT("03:40:00"), 'x'}, {NEXT("23:00:00"), 't'}},
+			{{DAY("03:31:00"), '0'}, {NEXT("03:40:00"), 'x'}, {NEXT("04:39:59"), 't'}},
 			JOB_UP},
 		{"lost, and then missing", "30 3 * * *",
-			{{DAY("03:31:00"), '0'}, {NEXT("03:40:00"), 'x'},
-				{"2026-12-26T04:30:00Z", 't'}},
+			{{DAY("03:31:00"), '0'}, {NEXT("03:40:00"), 'x'}, {NEXT("04:40:00"), 't'}},
 			JOB_MISSING},
 		{"away long before it was due", "30 3 * * *",
 			{{DAY("03:31:00"), '0'}, {DAY("12:00:00"), 'x'}, {NEXT("04:30:00"), 't'}},
@@ -204,8 +203,8 @@ static void test_stories(void **state UNUSED)
 				{"2026-12-30T12:00:01Z", 't'}},
 			JOB_UP},
 		{"the end was lost", "30 3 * * *",
-			{{DAY("03:29:59"), 's'}, {DAY("03:50:00"), 'x'}, {DAY("05:00:00"), 't'}},
-			JOB_NEW},
+			{{DAY("03:29:59"), 's'}, {DAY("03:50:00"), 'x'}, {DAY("04:50:00"), 't'}},
+			JOB_TOO_LONG},
 		{"due before the restart, and hangs", "30 3 * * *",
 			{{DAY("03:30:00"), 's'}, {DAY("03:50:00"), 'x'}, {DAY("04:50:00"), 't'}},
 			JOB_TOO_LONG},
@@ -222,13 +221,13 @@ static void test_stories(void **state UNUSED)
 		{"an outage does not end because nobody was there", "30 3 * * *",
 			{{DAY("03:31:00"), '1'}, {NEXT("03:40:00"), 'x'}}, JOB_FAILED},
 		{"every 10 minutes, and lost", "10m",
-			{{DAY("02:00:00"), '0'}, {DAY("02:10:00"), 'x'}, {DAY("02:29:59"), 't'}},
+			{{DAY("02:00:00"), '0'}, {DAY("02:10:00"), 'x'}, {DAY("02:19:59"), 't'}},
 			JOB_UP},
 		{"every 10 minutes, and due after the restart", "10m",
 			{{DAY("02:00:00"), '0'}, {DAY("02:09:00"), 'x'}, {DAY("02:20:00"), 't'}},
 			JOB_MISSING},
 		{"every 10 minutes, and then missing", "10m",
-			{{DAY("02:00:00"), '0'}, {DAY("02:10:00"), 'x'}, {DAY("02:30:00"), 't'}},
+			{{DAY("02:00:00"), '0'}, {DAY("02:10:00"), 'x'}, {DAY("02:20:00"), 't'}},
 			JOB_MISSING},
 	};
 
@@ -294,8 +293,9 @@ static struct heartbeat_job restore(const json_t *stored)
 	return job;
 }
 
-/* A job reports once, perhaps starts again, and is silent from then on, while coordinators come and go. The first report that is
- * due while one runs must have its alert: never early, and at most one grace time after the first restart that follows. */
+/* A job reports once, perhaps starts again, and is silent from then on, while coordinators come and go. Its next report must
+ * have its alert: never early, and at most one grace time after the first restart that follows. It is excused only if it was due
+ * while none ran. */
 static void play_restarts(uint64_t number)
 {
 	static const char *const targets[] = {"10m", "1h", "*/15 * * * *", "0 * * * *"};
@@ -309,7 +309,7 @@ static void play_restarts(uint64_t number)
 	job_init(&job, now);
 	job_take(&job, &s, JOB_SUCCEEDED, 0, now);
 	int64_t due = schedule_next(&s, now);
-	bool hangs = draw(&seed, 2), owed = false;
+	bool hangs = draw(&seed, 2), owed = false, is_excused = false;
 	store_if(true, &job, &stored);
 	for (int run = 0; run < 1000 && job.state == JOB_UP; run++) {
 		int64_t stop = now + 1 + draw(&seed, draw(&seed, 4) ? grace_ms : 3600000);
@@ -331,18 +331,21 @@ static void play_restarts(uint64_t number)
 		now = stop + 1 + draw(&seed, draw(&seed, 4) ? 10000 : 7200000);
 		job = restore(stored);
 		store_if(job_resume(&job, &s, now), &job, &stored);
-		if (!owed && due <= now)
-			due = schedule_next(&s, now);
+		if (!owed && due <= now) {
+			owed = is_excused = true;
+			hangs = false;
+		}
 		if (owed && latest == INT64_MAX)
 			latest = now + grace_ms;
 	}
 	if (!owed || now < due + grace_ms || job.state != (hangs ? JOB_TOO_LONG : JOB_MISSING))
 		fail_msg("seed %d: %s at the wrong time", (int)number, job_state_names[job.state]);
+	assert_int_equal(job_is_excused(&job), is_excused);
 	json_decref(stored);
 	schedule_close(&s);
 }
 
-static void test_restarts_forgive_only_what_was_due_meanwhile(void **state UNUSED)
+static void test_restarts_excuse_only_what_was_due_meanwhile(void **state UNUSED)
 {
 	for (uint64_t seed = 1; seed <= 2000; seed++)
 		play_restarts(seed);
@@ -480,7 +483,7 @@ int main(void)
 		cmocka_unit_test(test_stories),
 		cmocka_unit_test(test_early_is_an_option),
 		cmocka_unit_test(test_deadline_is_when_it_happens),
-		cmocka_unit_test(test_restarts_forgive_only_what_was_due_meanwhile),
+		cmocka_unit_test(test_restarts_excuse_only_what_was_due_meanwhile),
 		cmocka_unit_test(test_a_clock_that_was_ahead_delays_no_alert),
 		cmocka_unit_test(test_next_failure_after_a_close),
 		cmocka_unit_test(test_words),
