@@ -425,6 +425,21 @@ static int command_status_page_export(struct cli *cli, const struct args *args)
 	{"private", 0, NULL, "serve it at an unguessable URL"}
 // clang-format on
 
+static const struct cli_option remove_options[] = {
+	{"force", 0, NULL, "also delete its incidents and subscribers"},
+	{0},
+};
+
+static int command_remove(struct cli *cli, const struct args *args)
+{
+	const struct command remove = {.call = args_has(args, "force")
+						       ? "DELETE /status-pages/%s?force=true"
+						       : "DELETE /status-pages/%s",
+		.done = "Status page %s is removed."};
+
+	return plain_run(cli, &remove, args);
+}
+
 static const struct cli_option status_page_add_options[] = {
 	STATUS_PAGE,
 	{"org", 0, "ORG", "the organization; default: that of the API key, or 'default'"},
@@ -455,8 +470,8 @@ const struct command status_page_commands[] = {
 		.details = "An empty value removes a setting: --host ''. --component, --group, --link and --embed replace all earlier values."},
 	{"status-page", "edit", "NAME", 1, 1, .call = "PUT /status-pages/%s", .run = edit_run,
 		.summary = "Edit a status page in your editor"},
-	{"status-page", "remove", "NAME", 1, 1, .call = "DELETE /status-pages/%s", .done = "Status page %s is removed.",
-		.summary = "Remove a status page with its notices and subscribers"},
+	{"status-page", "remove", "NAME", 1, 1, .options = remove_options, .run = command_remove,
+		.summary = "Remove a status page"},
 	{"status-page", "badges", "PAGE", 1, 1, .call = "GET /status-pages/%s/badges", .columns = badge_columns,
 		.add_row = add_badge_row, .summary = "List the URLs of the badges of a page's components"},
 	{"status-page", "subscribers", "PAGE", 1, 1, .call = "GET /status-pages/%s/subscribers", .columns = subscriber_columns,

@@ -54,10 +54,20 @@ static void check(
 		statuspages_check_channel(arg, d, p);
 }
 
+static void check_removal(
+	void *arg, const struct object_type *type, const void *old, struct problems *p)
+{
+	if (type == &status_page_type)
+		statuspages_refuse_loss(arg, old, p);
+}
+
 struct actor api_actor(const struct api_request *r)
 {
-	return (struct actor){
-		.scope = caller_scope(r), .name = r->by, .check = check, .arg = r->coordinator};
+	return (struct actor){.scope = caller_scope(r),
+		.name = r->by,
+		.check = check,
+		.check_removal = check_removal,
+		.arg = r->coordinator};
 }
 
 /* ---- conditional requests */

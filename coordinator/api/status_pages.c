@@ -329,6 +329,22 @@ static void handle_status_address(struct api_request *r)
 const struct object_view status_page_view = {
 	.type = &status_page_type, .to_json = page_json, .computed = {"warnings"}};
 
+static void handle_remove(struct api_request *r)
+{
+	struct problems problems = {0};
+	const struct status_page *page;
+	bool force;
+
+	if (!query_bool(r, "force", &force) || !(page = object_of_path(r)))
+		return;
+	if (!force && object_is_owned(&status_page_type, page, caller_scope(r)))
+		statuspages_refuse_loss(r->coordinator, page, &problems);
+	if (problems.total > 0)
+		reply_invalid(r, &problems);
+	else
+		object_delete(r);
+}
+
 // clang-format off
 static const struct route routes[] = {
 	{"GET", API_V1 "/status-pages", "listStatusPages", ROLE_VIEWER, object_list,
@@ -342,8 +358,9 @@ static const struct route routes[] = {
 	{"PUT", API_V1 "/status-pages/{page}", "setStatusPage", ROLE_EDITOR, handle_status_page_put, .by_organization = true,
 		.takes = "status_page", .body_max_bytes = API_BODY_MAX_BYTES, .gives = "status_page", .statuses = "412 422 503",
 		.view = &status_page_view, .summary = "Creates or replaces a status page; its notices and its URL are kept."},
-	{"DELETE", API_V1 "/status-pages/{page}", "deleteStatusPage", ROLE_EDITOR, object_delete, .by_organization = true,
-		.statuses = "412 422 503", .view = &status_page_view, .summary = "Removes a status page with its notices and subscribers."},
+	{"DELETE", API_V1 "/status-pages/{page}", "deleteStatusPage", ROLE_EDITOR, handle_remove, .by_organization = true,
+		.query = "force", .statuses = "412 422 503", .view = &status_page_view,
+		.summary = "Removes a status page; rejected if it has incidents or subscribers, unless ?force=true."},
 	{"POST", API_V1 "/status-pages/{page}/address", "moveStatusPage", ROLE_EDITOR, handle_status_page_move,
 		.by_organization = true, .gives = "status_page", .statuses = "422 503", .view = &status_page_view,
 		.summary = "Issues a new URL for a private status page, and revokes the old one immediately."},

@@ -1144,6 +1144,8 @@ const struct translation catalog_ja[] = {
 	{" (SMS)", "（SMS）"},
 	{" (Call)", "（電話）"},
 	{"All organizations", "すべての組織"},
+	{"its incidents (%zu) and subscribers (%zu) would be deleted; 'quorate status-page remove %s --force' confirms that",
+		"インシデント（%zu 件）と購読者（%zu 人）が削除されます。削除する場合は 'quorate status-page remove %s --force' を実行してください"},
 	{"Mail server", "メールサーバー"},
 	{"All shared regions", "すべての共有リージョン"},
 	{"Set of regions", "リージョンのセット"},

@@ -315,7 +315,10 @@ static void check_removal(
 {
 	struct problems own = {0};
 
-	type->refuse_removal(t->registry, old, t->actor.from_file ? &own : p);
+	if (type->refuse_removal)
+		type->refuse_removal(t->registry, old, t->actor.from_file ? &own : p);
+	if (t->actor.check_removal)
+		t->actor.check_removal(t->actor.arg, type, old, t->actor.from_file ? &own : p);
 	for (size_t i = 0; i < own.n; i++)
 		problems_add(p, "prune", "%s '%s' cannot be removed: %s", tr(type->noun),
 			label(type, old), own.item[i].message);
@@ -333,7 +336,7 @@ int transaction_check(struct transaction *t, struct problems *p)
 		json_object_foreach (t->collection[(*type)->kind].counts, owner, count)
 			check_quota(t, *type, owner, p);
 	DL_FOREACH (t->entries, e)
-		if (e->staged.kind == PLAN_REMOVE && e->staged.type->refuse_removal)
+		if (e->staged.kind == PLAN_REMOVE)
 			check_removal(t, e->staged.type, e->staged.old, p);
 	DL_FOREACH (t->entries, e)
 		if (e->staged.type == &receivers_type && e->staged.old)

@@ -26,6 +26,9 @@ struct actor {
 	/* Rules of the layers above the registry, applied after those of the type; may be NULL. */
 	void (*check)(void *arg, const struct object_type *type, const struct draft *draft,
 		struct problems *p);
+	/* The same for the removal of OLD. */
+	void (*check_removal)(
+		void *arg, const struct object_type *type, const void *old, struct problems *p);
 	void *arg;
 };
 

@@ -8,6 +8,7 @@
 #include "coordinator/registry/receivers/receivers.h"
 #include "coordinator/registry/names/referrers.h"
 #include "coordinator/registry/transaction.h"
+#include "coordinator/statuspages/subscribers.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
@@ -36,6 +37,18 @@ void statuspages_check_host(const struct coordinator *c, const struct status_pag
 		is_own_host(c, page->host))
 		problems_add(
 			p, "host", "'%.200s' is the address of the coordinator itself", page->host);
+}
+
+void statuspages_refuse_loss(
+	const struct coordinator *c, const struct status_page *page, struct problems *p)
+{
+	json_t *subscribers = subscribers_list(c->statuspages, page);
+
+	if (page->notices.n + json_array_size(subscribers) > 0)
+		problems_add(p, "force",
+			"its incidents (%zu) and subscribers (%zu) would be deleted; 'quorate status-page remove %s --force' confirms that",
+			page->notices.n, json_array_size(subscribers), page->name);
+	json_decref(subscribers);
 }
 
 static bool is_operators_email(const struct coordinator *c, const char *name)

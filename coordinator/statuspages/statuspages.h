@@ -41,6 +41,10 @@ char *statuspages_mount(struct statuspages *s, const char *host, const char *pat
  * itself. */
 void statuspages_check_host(const struct coordinator *c, const struct status_page *page,
 	const struct status_page *old, struct problems *p);
+/* Adds a problem if the removal of PAGE would delete incidents or subscribers, which no file can
+ * bring back. */
+void statuspages_refuse_loss(
+	const struct coordinator *c, const struct status_page *page, struct problems *p);
 /* Whether a key with SCOPE may make NAME the email channel of a page of ORGANIZATION. */
 bool statuspages_may_use_channel(
 	const struct coordinator *c, const char *scope, const char *organization, const char *name);

@@ -1,21 +1,26 @@
 # SPDX-License-Identifier: MIT
 """Subscriptions to status pages by email, through a real Postfix."""
 import base64
+import json
 import re
 import threading
 import time
 from email.message import EmailMessage
+from subprocess import CompletedProcess
 from types import SimpleNamespace
 from typing import Any
 from urllib.parse import urlencode, urlparse
 
+from browser import Browser, confirm
 from lab import Coordinator, Lab, Response, check, equal, read, wait_for
 from needs import needs
 from showcase import Server, Smtp
+from test_dashboard import log_in
 from test_email import MailServer, channel
 from test_receivers import said
 from test_status_page_visitors import GIF
 from test_status_pages import V1, cli, page, set_up, visit
+from ui_editor import visit as visit_page
 
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 SHOP = ("--component", "Shop=service:shop", "--email-channel", "mail-starttls")
@@ -172,3 +177,35 @@ def test_status_subscription_sender(lab: Lab) -> None:
     c.api.must("POST", f"{V1}/channels/default%2Fken.email/test")
     wait_for(lambda: [m["To"] for m in mails] == ["anna@example.test", "ken@example.test"], "the email to a person")
     check("sender:" not in str(c.api.must("GET", f"{V1}/channels")), "the sender is not listed as a channel")
+
+
+@needs("netns", "root", "servers", "browser", seconds=20)
+def test_status_page_removal(lab: Lab) -> None:
+    """No way in deletes incidents or subscribers without a confirmation. A page that has neither needs none."""
+    server = MailServer(lab)
+    c, _ = set_up(lab, channels=[channel(lab, server, "starttls", kinds=["coordinator"])])
+
+    def apply(*names: str) -> CompletedProcess[str]:
+        pages = [{"name": name, "email_channel": "mail-starttls", "components": [{"name": "Shop", "services": ["shop"]}]} for name in names]
+        return lab.cli(c, "apply", "-f", "-", "--source", "git", "--prune", input=json.dumps({"status_pages": pages}))
+
+    def remaining() -> list[str]:
+        return [p["name"] for p in c.api.items(f"{V1}/status-pages")]
+
+    equal(apply("empty", "mail", "news", "pruned").returncode, 0, "the first apply")
+    subscribe(c, server, "anna@example.test", "/s/mail/")
+    cli(lab, c, "notice", "news", "Earlier", "It is over.", "--end")
+    equal(apply("empty", "mail", "news").returncode, 0, "the prune of an empty page")
+    cli(lab, c, "remove", "empty")
+    for name, other, counts in (("mail", "news", "incidents (0) and subscribers (1)"), ("news", "mail", "incidents (1) and subscribers (0)")):
+        for done in (apply(other), lab.cli(c, "status-page", "remove", name)):
+            check(done.returncode == 1 and counts in done.stderr and f"remove {name} --force" in done.stderr, done.stderr)
+        equal(c.api.call("DELETE", f"{V1}/status-pages/{name}").status, 422, "the API")
+    equal(remaining(), ["mail", "news"], "the pages")
+    cli(lab, c, "remove", "mail", "--force")
+
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    visit_page(browser, "/settings/status-pages")
+    confirm(browser, "Remove")
+    wait_for(lambda: not remaining(), "the removal")

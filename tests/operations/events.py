@@ -224,7 +224,8 @@ def customer_arrives(t: Turn) -> None:
 def remove_all(t: Turn, listing: str, operation: str, parameter: str) -> None:
     """Children mostly have greater names than their parents, and go first."""
     for item in sorted(t.own(listing), key=lambda item: str(item.get("name")), reverse=True):
-        t.request(operation, **{parameter: item["name" if parameter in ("probe", "region", "secret", "page") else "id"]})
+        query = {"force": "true"} if operation == "deleteStatusPage" else None
+        t.request(operation, None, query, **{parameter: item["name" if parameter in ("probe", "region", "secret", "page") else "id"]})
 
 
 @event

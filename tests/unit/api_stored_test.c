@@ -101,7 +101,7 @@ static const struct sample samples[] = {
 	{"deleteOrganization", REFUSED, "organizations/acme"},
 	{"createStatusPage", REFUSED, "status-pages", PAGE("new", "Shop")},
 	{"setStatusPage", REFUSED, "status-pages/page", PAGE("page", "Orders")},
-	{"deleteStatusPage", REFUSED, "status-pages/page"},
+	{"deleteStatusPage", REFUSED, "status-pages/page?force=true"},
 	{"moveStatusPage", REFUSED, "status-pages/page/address"},
 	{"writeNotice", REFUSED, "status-pages/page/notices", NOTICE},
 	{"editNotice", REFUSED, "status-pages/page/notices/$notice/edit", "{\"title\":\"Orders are slow\"}"},

@@ -68,6 +68,7 @@ static const struct openapi_member parameters[] = {
 	{"listOrganizations.removed", "boolean", "Lists the removed organizations whose history is stored instead."},
 	{"deleteOrganization.purge", "boolean",
 		"Also deletes its history, in the background. The organization may be removed already."},
+	{"deleteStatusPage.force", "boolean", "Also deletes its incidents and subscribers."},
 	{"exportObjects.omissions", "boolean", "Also lists what a file cannot carry to another coordinator."},
 	{"getReceivers.organization", "text", "The name of the organization."},
 	{"setReceivers.organization", "text", "The name of the organization."},

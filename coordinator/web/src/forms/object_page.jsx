@@ -37,7 +37,8 @@ import { selectorsIn, unmatched } from './selector.jsx';
  *   named?: import('./identifier.js').Naming, createByPut?: boolean, actions?: (item: T, reload: () => void) => ComponentChildren,
  *   edited?: (item: T) => T, created?: (response: T) => void, beside?: (value: T, stored: T | null) => ComponentChildren,
  *   below?: (value: T) => ComponentChildren, adjust?: (next: T, previous: T) => T, fallback?: (value: T) => string,
- *   confirm?: (value: T, stored: T) => Promise<unknown> }} KindOf
+ *   confirm?: (value: T, stored: T) => Promise<unknown>, loss?: string }} KindOf
+ *   LOSS: the key of a text about what a removal deletes too. The request then confirms that.
  *   HEADING: that of the form for a stored object.
  *   CONFIRM: runs before a stored object is changed, and rejects to prevent that.
  *   ADJUST: makes the other fields fit an edit.
@@ -130,6 +131,8 @@ function List({ kind, editable }) {
   const reload = () => setVersion((n) => n + 1);
   const { value: items, error } = useLive(() => /** @type {Promise<T[]>} */ (getAll(kind.list)), [kind.list, version]);
   /** @param {T} item */
+  const remove = (item) => send('DELETE', kind.one(encodeURIComponent(idOf(kind, item))) + (kind.loss ? '?force=true' : '')).then(reload);
+  /** @param {T} item */
   const actions = (item) => (
     <span class="row-actions">
       {item.source && (
@@ -139,7 +142,7 @@ function List({ kind, editable }) {
       )}
       {kind.actions?.(item, reload)}
       {editable && !kind.fixed && <Button href={where({ edit: idOf(kind, item) })}>{t('edit')}</Button>}
-      {editable && <Do sure text={t('remove')} act={() => send('DELETE', kind.one(encodeURIComponent(idOf(kind, item)))).then(reload)} />}
+      {editable && <Do sure text={t('remove')} consequence={kind.loss && t(kind.loss)} act={() => remove(item)} />}
     </span>
   );
   return (

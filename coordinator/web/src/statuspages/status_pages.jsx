@@ -23,6 +23,7 @@ const KIND = {
   title: 's_pages',
   create: 'new_page',
   none: 'no_pages',
+  loss: 'sp_loss',
   schema: 'status_page',
   list: '/status-pages',
   one: (id) => `/status-pages/${id}`,

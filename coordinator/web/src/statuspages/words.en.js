@@ -18,6 +18,7 @@ export default {
   sp_choose: 'Choose…',
   sp_graph: 'Graph',
   sp_graph_of: 'Graph of the response time of {name}',
+  sp_loss: 'Its incidents and subscribers are deleted too.',
   sp_row_actions: 'Move or remove {name}',
   sp_move_up: 'Move up',
   sp_move_down: 'Move down',

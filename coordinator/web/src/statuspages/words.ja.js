@@ -18,6 +18,7 @@ export default {
   sp_choose: '選択…',
   sp_graph: 'グラフ',
   sp_graph_of: '{name} の応答時間のグラフ',
+  sp_loss: 'インシデントと購読者も削除されます。',
   sp_row_actions: '{name} を移動または削除',
   sp_move_up: '上へ移動',
   sp_move_down: '下へ移動',
