@@ -476,7 +476,6 @@ const struct command monitor_add_commands[] = {
 			"  quorate monitor add database --tcp db.example.com:5432 --closed\n"
 			"  quorate monitor add 'mail certificate' --tls mail.example.com:587 --starttls smtp\n"
 			"  quorate monitor add 'nightly backup' --heartbeat '30 3 * * *' --grace 2h\n"
-			"  quorate monitor add -f monitor.yml\n"
 			"  quorate monitor add --list sites.csv --service shop\n\n"
 			"Other users can read command lines, so store a credential with 'quorate secret set':\n"
 			"  quorate monitor add shop --http https://shop.example.com/ --header-secret 'Authorization: shop-token'"},
