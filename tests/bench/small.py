@@ -200,10 +200,9 @@ class Installation:
 
     def has_packed_all(self) -> bool:
         time.sleep(1)
-        staged = self.ask("results.db", "SELECT 1 FROM sqlite_schema WHERE name = 'staged'")  # 0.5.0 has no such table
         if [path for log in ("log*", "recent") for path in glob.glob(f"{self.state}/**/results.db-{log}", recursive=True)]:
             return False
-        return not self.ask("results.db", "SELECT 1 FROM result" + (" UNION ALL SELECT 1 FROM staged" if staged else ""))
+        return not self.ask("results.db", "SELECT 1 FROM result UNION ALL SELECT 1 FROM staged")
 
     def hourly(self) -> dict[str, float]:
         """The cost of packing the results of an hour."""

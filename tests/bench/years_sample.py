@@ -116,7 +116,7 @@ class Sample:
     def pack(self, monitors: list[uuid.UUID], seconds: int) -> None:
         """Replaces all results with those of MONITORS for SECONDS, packed and summed up."""
         with database(self.dir, "results.db") as db:
-            db.executescript("DELETE FROM result; DELETE FROM received; DELETE FROM pack; DELETE FROM rollup; DELETE FROM series")
+            db.executescript("DELETE FROM result; DELETE FROM staged; DELETE FROM received; DELETE FROM pack; DELETE FROM rollup; DELETE FROM series")
             self.add_results(db, monitors, seconds)
             db.execute("INSERT INTO received SELECT ?, max(id) FROM result", ((self.begin_s + seconds) * 1000,))
         self.c.start()

@@ -2,7 +2,6 @@
 """kill -9, full disks, receivers that are away: nothing acknowledged is lost, nothing is invented."""
 import os
 import random
-import sqlite3
 import subprocess
 import time
 
@@ -66,10 +65,7 @@ def no_result_is_missing(coordinator, probes):
     for probe in probes:
         equal(probe.stop(), 0, f"{probe.name} ends")
     equal(coordinator.stop(), 0, "the coordinator ends")
-    path = next(p for p in coordinator.databases() if p.endswith("results.db"))
-    db = sqlite3.connect(path)
-    rows = db.execute("SELECT COUNT(*), MIN(sequence), MAX(sequence) FROM result GROUP BY source").fetchall()
-    db.close()
+    rows = coordinator.ask_results("SELECT COUNT(*), MIN(sequence), MAX(sequence) FROM result GROUP BY source")
     equal(len(rows), len(probes), "sources of results")
     for count, first, last in rows:
         equal((first, count), (1, last), "the first sequence, and as many results as the last one says")

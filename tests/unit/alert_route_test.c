@@ -57,6 +57,11 @@ void notify_each_operator_channel(const struct notify *n UNUSED, const char *org
 
 static const char *unopened; /* a channel of people, for which the opening still waits */
 
+bool notify_is_removed_pager(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return false;
+}
+
 uint32_t notify_address(const struct notify *n UNUSED, const char *channel)
 {
 	return unopened && strcmp(channel, unopened) == 0;

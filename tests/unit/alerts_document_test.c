@@ -37,6 +37,11 @@ void notify_each_waiting(const struct notify *n UNUSED, const char *alert UNUSED
 {
 }
 
+bool notify_is_removed_pager(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return false;
+}
+
 uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSED)
 {
 	return 0;
