@@ -55,12 +55,12 @@ void notify_each_operator_channel(const struct notify *n UNUSED, const char *org
 		fn(arg, &operator_channel, 0);
 }
 
-static const char *unopened; /* a channel of people, for which the opening still waits */
-
 bool notify_is_removed_pager(const struct notify *n UNUSED, const char *channel UNUSED)
 {
 	return false;
 }
+
+static const char *unopened; /* a channel of people, for which the opening still waits */
 
 uint32_t notify_address(const struct notify *n UNUSED, const char *channel)
 {

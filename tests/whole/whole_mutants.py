@@ -52,7 +52,7 @@ MUTANTS = {
     "removed_pager_resolves_nothing": ("resolved", "coordinator/notify/configure.c", "\t\tremoved_pager_keep(c);", "\t\t;"),
     "removed_pager_uses_old_secret": ("resolved", "coordinator/notify/pagers.c", "if (!c->kept || !c->written ||", "if (true ||"),
     "repeated_trigger_takes_resolve_along": ("resolved", "coordinator/notify/due.c", " || head->content->repeats_trigger", ""),
-    "failed_resolve_ends_new_incident": ("kept", "coordinator/notify/pagers.c", "if (!queue->channel->kept ||", "if (true ||"),
+    "failed_resolve_ends_new_incident": ("kept", "coordinator/notify/pagers.c", "return head->type == EVENT_CLOSED &&", "return false &&"),
     # The last mile.
     "lone_regional_waits": ("reached", *LONE_REGIONAL_WAITS),
     "watchdog_finds_lone_regional": ("unalarmed", *LONE_REGIONAL_WAITS),
