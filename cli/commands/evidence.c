@@ -175,7 +175,7 @@ static bool is_known(const char *member)
 	return strcmp(member, "hops") == 0 || strcmp(member, "journey") == 0 ||
 	       strcmp(member, "headers") == 0 || strcmp(member, "certificate") == 0 ||
 	       strcmp(member, "addresses") == 0 || strcmp(member, "failed_requests") == 0 ||
-	       strcmp(member, "response_headers") == 0;
+	       strcmp(member, "response_headers") == 0 || strcmp(member, "excerpt_public") == 0;
 }
 
 void evidence_print_observed(struct cli *cli, const json_t *observed)

@@ -71,7 +71,8 @@ static void set_diagnosis(struct alert *doc, const struct alert_facts *f)
 /* Another error page can have the same status, and so the same reason. NOW may be NULL. */
 static void update_page(struct alert *doc, const json_t *now)
 {
-	static const char *const members[] = {"title", "body_excerpt", "response_headers"};
+	static const char *const members[] = {
+		"title", "body_excerpt", "excerpt_public", "response_headers"};
 	json_t *observed = now ? json_block_load(&doc->observed) : NULL;
 	const char *before = member_text_or_empty(observed, "title");
 

@@ -189,7 +189,7 @@ static const struct shown observed_shown[] = {{.name = "status"}, {.name = "valu
 	{.name = "certificate"}, {.name = "ping"}, {.name = "dns"}, {.name = "measures"},
 	{.name = "hops", .inside = hop_shown}, {.name = "journey"}, {.name = "failed_requests"},
 	{.name = "families", .inside = family_shown},
-	{.name = "response_headers", .make = without_via}, {0}};
+	{.name = "response_headers", .make = without_via}, {.name = "excerpt_public"}, {0}};
 
 /* ---- votes */
 

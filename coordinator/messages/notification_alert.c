@@ -568,11 +568,13 @@ static void add_comment(struct notification *n, const struct alert *alert)
 	free(text);
 }
 
+/* A job chooses the output that it reports, but a response behind a login may be private. */
 static void add_excerpt(struct notification *n, enum notification_label label)
 {
 	json_t *observed =
 		notification_is_closed(n) ? NULL : json_block_load(&n->event.alert.observed);
-	notification_add_row(n, label, member_text(observed, "body_excerpt"));
+	if (label == LABEL_OUTPUT || member_is_true(observed, "excerpt_public"))
+		notification_add_row(n, label, member_text(observed, "body_excerpt"));
 	json_decref(observed);
 }
 

@@ -7,6 +7,7 @@ const struct stored_field *stored_fields(void)
 {
 	// clang-format off
 	static const struct stored_field rows[] = {
+		{STORE_ALERT_KIND, "observed.excerpt_public", SINCE_ANY},
 		{0},
 	};
 	// clang-format on

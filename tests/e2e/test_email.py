@@ -6,6 +6,7 @@ import mailbox
 import os
 import re
 import signal
+import urllib.request
 from typing import Any, cast
 
 from browser import Browser
@@ -264,3 +265,26 @@ def test_email_proxy(lab: Lab) -> None:
     refused = lab.cli(c, "channel", "test", "acme/stranger", timeout=60)
     check("the mail server responded with status 535" in refused.stderr, refused.stderr)
     equal(set(re.findall(r"CONNECT (\S+)", read(squid.access_log))), {f"127.0.0.1:{port}" for port in ports}, "what the proxy was asked for")
+
+
+@needs("netns", "root", "servers", seconds=15)
+def test_email_private_response(lab: Lab) -> None:
+    """A response behind credentials is neither in the mail nor on the page of its link. A template that asks for it gets it."""
+    server, site = MailServer(lab), Site(lab)
+    c = lab.coordinator(wake_after="0s", channels=[
+        channel(lab, server, "starttls", digest="0s"),
+        channel(lab, server, "tls", tls="implicit", digest="0s", text="{{headline}} Asked for: {{response_body}}")]).start()
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo").start())
+    for name, headers in ("public", {}), ("private", {"X-Api-Key": "k3y-0123456789"}):
+        lab.monitor(c, name, "http", site.url, request={"headers": headers}, expect={"body_contains": "absent"})
+    mails = wait_for(lambda: len(server.mails()) >= 8 and server.mails(), "two alerts, for two people of each channel", 90)
+    for mail in mails:
+        text, is_public = mail.get_body(("plain",)).get_content(), "public" in mail["Subject"]
+        if "Asked for" in text:
+            check("Asked for: welcome to the shop" in text, text)
+            continue
+        equal(["welcome" in part.get_content() for part in mail.walk() if not part.is_multipart()], [is_public] * 2, f"the response in {text}")
+        link, = re.findall(r"Acknowledge: (\S+)", text)
+        with urllib.request.urlopen(link, timeout=30) as page:
+            equal(b"welcome" in page.read(), is_public, f"the response on the page of {mail['Subject']}")

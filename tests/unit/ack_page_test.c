@@ -22,7 +22,8 @@
 #define TAKEN(by)                                                                                  \
 	ALERT("acknowledged",                                                                      \
 		"\"acknowledged_by\":\"" by "\",\"acknowledged_at\":\"2026-11-21T18:40:00Z\",")
-#define RESPONSE "\"observed\":{\"body_excerpt\":\"<h1>No database\"},"
+#define RESPONSE "\"observed\":{\"body_excerpt\":\"<h1>No database\",\"excerpt_public\":true},"
+#define PRIVATE  "\"observed\":{\"body_excerpt\":\"<h1>No database\"},"
 #define OVER     ALERT("closed", "\"closed_at\":\"2026-11-21T18:34:07Z\",")
 
 enum { EN, JA };
@@ -47,6 +48,7 @@ static const struct {
 		{"<button"}},
 	{JA, true, OVER, {"<p>このアラートは終了しました。"}, {"<button", "q.example"}},
 	{EN, false, ALERT("open", RESPONSE), {"&lt;h1&gt;No database"}, {"<h1>No database"}},
+	{EN, false, ALERT("open", PRIVATE), {"<button"}, {"No database"}},
 	{EN, false, ALERT("closed", RESPONSE), {"<p>The alert is closed."}, {"No database"}},
 	{EN, false, NULL, {"This link no longer works"}, {"<button", "<dl"}},
 	{JA, false, NULL, {"このリンクは無効です"}, {"<button"}},

@@ -252,6 +252,25 @@ static void the_title_follows_the_page(void **state UNUSED)
 	assert_member(ALERT_DOWN, "observed.title", "");
 }
 
+static bool is_excerpt_public(void)
+{
+	json_t *alert = present_alert(ALERT_DOWN);
+	bool is_public = json_is_true(value_at(alert, "observed.excerpt_public"));
+
+	json_decref(alert);
+	return is_public;
+}
+
+static void the_excerpt_turns_private_with_credentials(void **state UNUSED)
+{
+	report_intervals(2, PAGE("Maintenance"));
+	assert_true(is_excerpt_public());
+	set_monitor("'http':'https://shop.example/','request':{'headers':{'X-Key':'k3y'}}");
+	report_intervals(3, PAGE("Account of Anna"));
+	assert_member(ALERT_DOWN, "observed.body_excerpt", "<title>Account of Anna</title>");
+	assert_false(is_excerpt_public());
+}
+
 static void a_partial_outage_has_the_failed_response(void **state UNUSED)
 {
 	for (int n = 0; n < 30 && !wd->w->slot[ALERT_FAILURES].open; n++) {
@@ -278,6 +297,7 @@ int main(void)
 		TEST(an_earlier_edit_hides_no_change),
 		TEST(another_target_is_not_compared),
 		TEST(the_title_follows_the_page),
+		TEST(the_excerpt_turns_private_with_credentials),
 		TEST(a_partial_outage_has_the_failed_response),
 	};
 

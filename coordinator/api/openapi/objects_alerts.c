@@ -125,6 +125,7 @@ OBJECT(observed) = {
 	{"accepted?", "compared", "Of an alert `changed`: the value before."},
 	{"failed_requests?", "result", NULL},
 	{"response_headers?", "result", NULL},
+	{"excerpt_public?", "boolean", "Present if the check sent no credentials. Only then do email and the page of the Acknowledge link show the excerpt."},
 	{"title?", "text", "At most 80 bytes of the HTML title in the excerpt. Absent if it only repeats the status, if the monitor may send credentials, and for customers."},
 	{"address_count?", "integer", "The number of addresses of the failed name, if it has several. Not for customers."},
 	{"addresses?", "result", NULL},

@@ -40,13 +40,13 @@ static size_t count_addresses(const json_t *result, const char *endpoint)
 	return 0;
 }
 
-static void add_title(const struct monitor *m, const json_t *result, json_t *observed)
+static void add_title(const json_t *result, json_t *observed)
 {
 	const char *excerpt = member_text(result, "body_excerpt");
 	int64_t status = value_int(result, "status", UNSET);
 	char *title = excerpt && status != UNSET ? page_title_find(excerpt, status) : NULL;
 
-	if (title && !monitor_may_send_credentials(m))
+	if (title)
 		json_object_set_new(observed, "title", json_string(title));
 	free(title);
 }
@@ -58,10 +58,17 @@ void failed_response_describe(
 	const char *address = member_text(result, "address");
 
 	/* An earlier revision may have sent credentials, or used a proxy. */
-	if (value_int(result, "monitor_revision", UNSET) != m->revision ||
-		!text_same(member_text(result, "verdict"), verdict_names[VERDICT_DOWN]))
+	if (value_int(result, "monitor_revision", UNSET) != m->revision)
 		return;
-	add_title(m, result, observed);
+	bool is_public = member_text(result, "body_excerpt") && !monitor_may_send_credentials(m);
+
+	/* The mark is on the public ones, so that an excerpt of unknown origin stays private. */
+	if (is_public)
+		json_object_set_new(observed, "excerpt_public", json_true());
+	if (!text_same(member_text(result, "verdict"), verdict_names[VERDICT_DOWN]))
+		return;
+	if (is_public)
+		add_title(result, observed);
 	if (m->request->proxy || !address || !text_same(address, member_text(observed, "address")))
 		return;
 	size_t n = count_addresses(result, address);

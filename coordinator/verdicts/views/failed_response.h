@@ -14,7 +14,8 @@
  */
 void failed_response_keep(
 	struct watched_monitor *wd, struct evidence *newest, const struct result *r);
-/* Adds "title" and "address_count" to OBSERVED, if RESULT, which may be NULL, gives them. */
+/* Adds "excerpt_public", "title" and "address_count" to OBSERVED, if RESULT, which may be NULL,
+ * gives them. */
 void failed_response_describe(
 	const struct watched_monitor *wd, const json_t *result, json_t *observed);
 
