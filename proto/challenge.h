@@ -4,14 +4,18 @@
 #ifndef QUORATE_PROTO_CHALLENGE_H
 #define QUORATE_PROTO_CHALLENGE_H
 
+#include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 struct challenge {
 	const char *header, *value, *vendor;
+	bool is_cookie; /* `value` is the beginning of a cookie's name */
 };
 
-/* Returns the value of the response header NAME, borrowed; or NULL. */
-typedef const char *(*challenge_header_fn)(const char *name, const void *arg);
+/* Returns the value of the response header NAME, borrowed; or NULL.
+ * INDEX counts the lines of that name from 0. */
+typedef const char *(*challenge_header_fn)(const char *name, size_t index, const void *arg);
 /* Returns the challenge that a response with STATUS and these headers contains, or NULL. */
 const struct challenge *challenge_find(int64_t status, challenge_header_fn header, const void *arg);
 

@@ -140,12 +140,13 @@ static void begin(struct requests *r, const char *id, const json_t *params, bool
 	free(shown);
 }
 
-static const char *header_of(const char *name, const void *headers)
+/* Chromium joins the lines of a header, and leaves Set-Cookie out. */
+static const char *header_of(const char *name, size_t index, const void *headers)
 {
 	const char *key;
 	json_t *value;
 	json_object_foreach ((json_t *)(uintptr_t)headers, key, value) {
-		if (strcasecmp(key, name) == 0)
+		if (index == 0 && strcasecmp(key, name) == 0)
 			return json_string_value(value);
 	}
 	return NULL;

@@ -93,6 +93,10 @@ static void write_servers(char *out, size_t room)
 		" location /six { return 302 http://[::1]/; }\n"
 		" location /aws { add_header x-amzn-waf-action challenge always; return 202; }\n"
 		" location /cloudflare { add_header cf-mitigated challenge always; return 403; }\n"
+		" location /anubis { add_header Set-Cookie 'techaro.lol-anubis-auth=; Max-Age=0';\n"
+		"  add_header Set-Cookie 'techaro.lol-anubis-cookie-$arg_n=$arg_v; Path=/'; return 200; }\n"
+		" location /admitted { add_header Set-Cookie 'techaro.lol-anubis-auth=ey.J.x';\n"
+		"  add_header Set-Cookie 'last=techaro.lol-anubis-cookie-verification=1'; return 200; }\n"
 		" location /relative { return 302 //other.test/x; }\n"
 		" location /idn { return 302 http://m\xc3\xbcnchen.test/; }\n"
 		" set $all http://other.test:%d/all; add_header Set-Cookie 'session=abc; Path=/';\n"
@@ -734,6 +738,17 @@ static void challenges_are_failures_unless_expected(void **state UNUSED)
 		{"/aws", "expect: {headers: [{name: X-Amzn-Waf-Action}]}", "ok", NULL},
 		{"/cloudflare", "", "http.challenge", "status 403, cf-mitigated: challenge"},
 		{"/cloudflare", "expect: {status: 403}", "ok", NULL},
+		/* These are the names in Anubis 1.19, 1.21 and 1.27. */
+		{"/anubis?n=test-if-you-block-this-anubis-wont-work&v=5f", "", "http.challenge",
+			NULL},
+		{"/anubis?n=verification&v=5f", "", "http.challenge", "Anubis sent a challenge"},
+		{"/anubis?n=verification-0a1b2c3d&v=5f", "", "http.challenge", "status 200"},
+		{"/anubis?n=verification&v=5f", "expect: {headers: [{name: Set-Cookie}]}",
+			"http.challenge", NULL},
+		{"/anubis?n=verification&v=5f",
+			"expect: {headers: [{name: Set-Cookie, matches: anubis}]}", "ok", NULL},
+		{"/anubis?n=verification&v=", "", "ok", NULL},
+		{"/admitted", "", "ok", NULL},
 	};
 	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
 }
