@@ -25,6 +25,7 @@
 #include "proto/base/text.h"
 #include "quorate/limits.h"
 #include "proto/monitor/monitor_warnings.h"
+#include "proto/monitor/target_defaults.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -252,14 +253,33 @@ static void handle_monitor_get(struct api_request *r)
 	api_reply_json(r, 200, out);
 }
 
+static void note_derived(const struct monitor *old, const struct monitor *now, json_t *out)
+{
+	json_t *changed = target_defaults_changed(old, now), *value;
+	struct problems warnings = {0};
+	const char *path;
+
+	json_object_foreach (changed, path, value) {
+		char *text = json_text(json_incref(value), 0);
+
+		problems_add(&warnings, path,
+			"its default depends on what you have edited, so it is now %s", text);
+		free(text);
+	}
+	set_warnings(out, &warnings);
+	json_decref(changed);
+}
+
 /* Finds the warnings that need the monitor OLD (may be NULL), which PLAN is about to replace. */
 static void review_plan(struct api_request *r, const struct plan *plan, const struct monitor *old)
 {
 	struct review *review = review_new(r);
 
 	r->warnings = json_object();
-	if (old)
+	if (old) {
+		note_derived(old, &plan->item[0].m, r->warnings);
 		emptied_warn_of_plan(r->coordinator->registry, plan, caller_scope(r), r->warnings);
+	}
 	if (plan->item[0].kind != PLAN_UNCHANGED)
 		review_add_monitor(review, old, &plan->item[0].m);
 	review_finish(review, r->warnings);
@@ -331,9 +351,13 @@ struct plan *monitor_plan(struct api_request *r, json_t *input, const struct mon
 struct plan *monitor_plan_body(struct api_request *r, const struct monitor *stored)
 {
 	struct problems problems = {0};
-	json_t *input = monitor_input(
-		r->coordinator->registry, caller_scope(r), r->body, stored, "", &problems);
+	json_t *body = json_deep_copy(r->body), *input;
 
+	if (stored)
+		target_defaults_drop_outdated(body, stored);
+	input = monitor_input(
+		r->coordinator->registry, caller_scope(r), body, stored, "", &problems);
+	json_decref(body);
 	return monitor_plan(r, input, stored, &problems);
 }
 

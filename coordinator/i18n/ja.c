@@ -378,6 +378,7 @@ const struct translation catalog_ja[] = {
 		"%.100s は example.com のような登録可能なドメインではないため、登録期限を取得できない見込みです"},
 	{"its path and query are never requested, because every step has another URL; add a step without url",
 		"すべてのステップに別の URL があるため、このパスとクエリはリクエストされません。url のないステップを追加してください"},
+	{"its default depends on what you have edited, so it is now %s", "デフォルト値は編集した項目によって決まるため、%s になりました"},
 	{"%.100s is a subdomain: the registration of %.100s is checked", "%.100s はサブドメインです。%.100s の登録をチェックします"},
 	{"no public registry is known for .%s: expect no expiry date", ".%s の公開レジストリが不明なため、登録期限を取得できない見込みです"},
 	{"the registry of .%s publishes no expiry date, so this monitor cannot warn of expiry; with expect.registration_days: {} it checks only the status",

@@ -5,7 +5,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/url.h"
-#include "proto/monitor/domain.h"
+#include "proto/monitor/target_defaults.h"
 #include "quorate/certificate_days.h"
 #include "quorate/duration.h"
 
@@ -103,18 +103,6 @@ static json_t *default_certificate_days(void)
 		"{sisi}", "warning", CERTIFICATE_WARNING, "critical", CERTIFICATE_CRITICAL);
 }
 
-static void fill_in_registration(json_t *monitor)
-{
-	json_t *expect = monitor_own_object(monitor, "expect");
-
-	if (!monitor_is_given(monitor, "interval"))
-		json_object_set_new(monitor, "interval", json_string("1d"));
-	if (expect != NULL && !monitor_is_given(expect, "registration_days"))
-		json_object_set_new(expect, "registration_days",
-			json_pack("{sisi}", "warning", REGISTRATION_WARNING, "critical",
-				REGISTRATION_CRITICAL));
-}
-
 /* A probe runs one browser at a time, so a second round would wait for the first one to time
  * out. */
 static void fill_in_browser(json_t *monitor)
@@ -160,8 +148,9 @@ void monitor_add_defaults(json_t *monitor)
 
 	fill_in_unusual(monitor);
 	follow_fill_in(monitor, kind);
-	if (kind == CHECK_REGISTRATION)
-		fill_in_registration(monitor);
+	target_defaults_fill_in(monitor);
+	if (kind == CHECK_REGISTRATION && !monitor_is_given(monitor, "interval"))
+		json_object_set_new(monitor, "interval", json_string("1d"));
 	if (kind == CHECK_BROWSER)
 		fill_in_browser(monitor);
 	if (kind == CHECK_WEBSOCKET)

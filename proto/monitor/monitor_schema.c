@@ -462,7 +462,7 @@ static const struct field expect_fields[] = {
 	{.name = "root_distance", .type = FIELD_DURATION, .offset = OF(root_distance_ms), .flags = FIELD_SPARSE, .min = 1, .max = 86400000, .variants = OF_NTP,
 		.fallback = "\"3s\"", .doc = "The largest error that the server may report for its own clock: root delay / 2 + root dispersion."},
 	{.name = "registration_days", .type = FIELD_OBJECT, .offset = OF(registration_days), .sub = &registration_schema,
-		.variants = OF_REGISTRATION, .doc = "Thresholds for the days until the registration expires; {warning: 30, critical: 7} if omitted, {} for none."},
+		.variants = OF_REGISTRATION, .doc = "Thresholds for the days until the registration expires; {} for none. If omitted: {warning: 30, critical: 7}, but none for .jp."},
 	{.name = "visible", .type = FIELD_STRINGS, .offset = OF(visible), .max = PATTERNS_MAX, .variants = OF_BROWSER,
 		.check = selectors_check, .doc = "CSS selectors of elements that must be visible on the target's page, before the steps."},
 	{.name = "largest_paint", .type = FIELD_OBJECT, .offset = OF(largest_paint), .sub = &ms_schema, .variants = OF_BROWSER,

@@ -60,7 +60,7 @@ def test_whois(lab: Lab) -> None:
     c = Checks(lab, allow=["127.0.0.1/32"])
     for domain, status, reason, words in [
             ("far.jp", 0, "ok", day(300).replace("/", "-")), ("WWW.Far.JP.", 0, "ok", "far.jp is registered"),
-            ("soon.jp", 1, "domain.expires", "expires on"), ("www.shop.co.jp", 1, "domain.expires", "of shop.co.jp expires"),
+            ("soon.jp", 0, "ok", "soon.jp is registered"), ("www.shop.co.jp", 0, "ok", "shop.co.jp is registered"),
             ("given-up.jp", 1, "domain.expires", "to be suspended"), ("held.jp", 2, "domain.on_hold", "suspended"),
             ("gone.jp", 2, "domain.unregistered", "not registered"),
             *((name, 3, "internal.registry", words) for name, words in [
@@ -69,6 +69,9 @@ def test_whois(lab: Lab) -> None:
                 ("loop.it", "no record")])]:
         r, = c.result("registration", domain, "--whois", registry.address, status=status)
         check(r["reason"] == reason and words in r["detail"], f"{domain}: {r['reason']}: {r['detail']}")
+    for domain, words in ("soon.jp", "expires on"), ("www.shop.co.jp", "of shop.co.jp expires"):
+        r, = c.result("registration", domain, "--whois", registry.address, "--registration-days-warning", "30", status=1)
+        check(r["reason"] == "domain.expires" and words in r["detail"], f"{domain} with a threshold: {r['reason']}: {r['detail']}")
     equal((forbidden.queries, registry.queries.count("loop.it\r\n")), ([], 2), "queries to a forbidden address, and in a loop")
     r, = c.result("registration", "silent.it", "--whois", registry.address, "--timeout", "300ms", status=3)
     check("no response in time" in r["detail"], r["detail"])

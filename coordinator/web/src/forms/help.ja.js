@@ -185,7 +185,7 @@ export default {
   'expect.silence': 'ログサーバーなどのために、応答がなくても成功とします。ICMP エラーは失敗になります。',
   'expect.clock_offset': 'サーバーとプローブの時刻のずれの許容値です。',
   'expect.root_distance': 'サーバーが報告する自身の時刻の誤差（ルート遅延 ÷ 2 ＋ ルート分散）の許容値です。',
-  'expect.registration_days': 'ドメイン登録の残り日数のしきい値です。未設定の場合は警告が 30 日、重大が 7 日です。',
+  'expect.registration_days': 'ドメイン登録の残り日数のしきい値です。未設定の場合は警告が 30 日、重大が 7 日です（.jp はしきい値なし）。',
   'registration_days.warning': '残り日数がこれを下回ると警告になります。',
   'registration_days.critical': '残り日数がこれを下回ると重大になります。',
   'expect.visible': 'ステップの実行前に、対象のページに表示されている必要がある要素の CSS セレクターです。',

@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: MIT
+"""The defaults that depend on a monitor's target: when it is created, edited and upgraded. There are no probes, so nothing is contacted."""
+import shlex
+from typing import Any
+
+from browser import Browser
+from lab import Coordinator, Lab, check, equal, write
+from needs import needs
+from released import NOW, Released
+from test_dashboard import log_in
+from ui_editor import edit_monitor
+
+MONITORS = "/api/v1/monitors"
+DAYS = {"warning": 30, "critical": 7}
+# The least input, and its value in 0.10.0 and now.
+LEAST: list[tuple[dict[str, Any], object, object]] = [
+    ({"registration": "example.jp"}, DAYS, {}),
+    ({"registration": "WWW.Example.CO.JP."}, DAYS, {}),
+    ({"registration": "jp.example.com"}, DAYS, DAYS),
+    ({"registration": "example.jp", "expect": {"registration_days": {"critical": 3}}}, {"critical": 3}, {"critical": 3}),
+]
+# The options of `monitor add` and `monitor set`, the value afterwards, and whether the command says that it was derived again.
+EDITS: list[tuple[str, str, object, bool]] = [
+    ("--registration example.com", "--registration example.jp", {}, True),
+    ("--registration example.jp", "--registration example.com", DAYS, True),
+    ("--registration example.jp", "--registration example.co.jp", {}, False),
+    ("--registration example.com --registration-days-critical 3", "--registration example.jp", {"critical": 3}, False),
+    ("--registration example.com", "--registration example.jp --registration-days-warning 60", {**DAYS, "warning": 60}, False),
+    ("--registration example.jp --registration-days-warning 30 --registration-days-critical 7", "--unset expect.registration_days", {}, False),
+]
+
+
+def value(c: Coordinator, name: str) -> object:
+    m = c.api.must("GET", f"{MONITORS}/{name}")
+    return m["expect"]["registration_days"]
+
+
+def least(prefix: str) -> list[dict[str, Any]]:
+    return [{"name": f"{prefix}{i}", **monitor} for i, (monitor, _, _) in enumerate(LEAST)]
+
+
+def values(c: Coordinator, prefix: str) -> list[object]:
+    return [value(c, monitor["name"]) for monitor in least(prefix)]
+
+
+def revisions(c: Coordinator) -> dict[str, int]:
+    return {m["name"]: m["revision"] for m in c.api.items(MONITORS)}
+
+
+@needs()
+def test_target_defaults(lab: Lab) -> None:
+    """A new monitor gets the default unless its organization has another, and an edit of the target derives it again."""
+    c = lab.coordinator().start()
+    c.api.must("POST", "/api/v1/apply", {"monitors": least("new")})
+    equal(values(c, "new"), [now for _, _, now in LEAST], "the defaults")
+    for i, (add, change, expected, says) in enumerate(EDITS):
+        for verb, options in ("add", add), ("set", change):
+            done = lab.cli(c, "monitor", verb, f"edit{i}", *shlex.split(options))
+            check(done.returncode == 0, f"{options}: {done.stderr}")
+        equal((value(c, f"edit{i}"), "its default depends on" in done.stderr), (expected, says), f"{add}, then {change}")
+    c.api.must("POST", "/api/v1/organizations", {"name": "acme", "defaults": {"expect": {"registration_days": {"warning": 9}}}})
+    for name, monitor, expected in [("own-days", {"registration": "example.jp"}, {"warning": 9})]:
+        c.api.must("POST", MONITORS, {"name": name, "organization": "acme", **monitor})
+        equal(value(c, name), expected, f"{monitor} with the organization's defaults")
+
+
+@needs("released")
+def test_target_defaults_upgrade(lab: Lab) -> None:
+    """Monitors of the previous release survive every way of writing back what was read, and new ones survive a rollback."""
+    old, c = Released(), lab.coordinator()
+    old.run(c).start()
+    c.api.must("POST", "/api/v1/apply", {"monitors": least("old")})
+    equal(values(c, "old"), [was for _, was, _ in LEAST], "the values of the previous release")
+    before = revisions(c)
+    c.stop()
+    NOW.run(c).start()
+    for name in before:
+        for query in "", "?effective=true":
+            read = c.api.must("GET", f"{MONITORS}/{name}{query}")
+            c.api.must("PUT", f"{MONITORS}/{name}", read)
+    for programs in old, NOW:
+        exported = write(lab.file("export.yml"), programs.quorate(lab, c, "export").stdout)
+        for argv in [("apply", "-f", exported, "--no-wait"), *(("monitor", "set", name, "--memo", programs.folder) for name in before)]:
+            done = programs.quorate(lab, c, *argv)
+            check(done.returncode == 0, f"{argv}: {done.stderr}")
+    equal((values(c, "old"), revisions(c)), ([was for _, was, _ in LEAST], before), "the stored monitors")
+    c.api.must("POST", "/api/v1/apply", {"monitors": least("new")})
+    c.stop()
+    old.run(c).start()
+    equal(list(zip(values(c, "old"), values(c, "new"), strict=True)), [row[1:] for row in LEAST], "the values after a rollback")
+
+
+@needs("browser", seconds=15)
+def test_target_defaults_editor(lab: Lab) -> None:
+    """The dashboard keeps a value that differs from the default, and derives a default again."""
+    c = lab.coordinator().start()
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    rows: list[tuple[dict[str, Any], dict[str, str], object]] = [
+        ({"registration": "example.jp", "expect": {"registration_days": DAYS}}, {"Memo": "a"}, DAYS),
+        ({"registration": "example.com"}, {"Target": "example.jp"}, {}),
+        ({"registration": "example.jp"}, {"Target": "example.com"}, DAYS),
+    ]
+    for i, (monitor, fields, expected) in enumerate(rows):
+        edit_monitor(browser, c.api.must("POST", MONITORS, {"name": f"m{i}", **monitor})["id"], fields)
+        equal(value(c, f"m{i}"), expected, f"{monitor} after {fields}")
