@@ -12,6 +12,7 @@
 #include "proto/base/url.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
+#include "proto/monitor/target_defaults.h"
 #include "quorate/duration.h"
 #include "quorate/limits.h"
 
@@ -508,6 +509,9 @@ void import_end(struct import *im)
 		import_finalize_client(im);
 		import_finalize_credential_hosts(im);
 		satisfy_schema(im);
+		/* Unless they are told to, the other systems expect no greeting at any port. */
+		if (import_get(im, "tcp"))
+			target_defaults_turn_off(im->monitor);
 	}
 	if (im->refused)
 		report_skipped(im);

@@ -93,14 +93,14 @@ const char *login_service_full_check(int port)
 		[LOGIN_SERVICE_MYSQL] = "--starttls mysql",
 		[LOGIN_SERVICE_IMAP] = "--dialogue 'expect: \"* OK\"'",
 		[LOGIN_SERVICE_POP3] = "--dialogue 'expect: +OK'",
-		[LOGIN_SERVICE_SMTP] = "--dialogue 'expect: \"220\"'",
 	};
 
-	if (has_port(tls_ports, port))
-		return "--tls HOST:PORT";
-	return options[has_port(services[LOGIN_SERVICE_SMTP].goodbye_ports, port)
-			       ? LOGIN_SERVICE_SMTP
-			       : service_at(port)];
+	return has_port(tls_ports, port) ? "--tls HOST:PORT" : options[service_at(port)];
+}
+
+bool login_service_takes_goodbye(int port)
+{
+	return has_port(services[LOGIN_SERVICE_SMTP].goodbye_ports, port);
 }
 
 bool login_service_needs_half_open(int port, enum login_service greeted)

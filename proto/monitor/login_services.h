@@ -31,6 +31,9 @@ enum login_service login_service_of_monitor(const struct monitor *m);
 /* The options of `monitor add` for a check that needs a response from the service at PORT. NULL: it
  * is no such service. */
 const char *login_service_full_check(int port);
+/* Whether PORT is one of SMTP or FTP at which even a plain check awaits the greeting, and says
+ * goodbye. */
+bool login_service_takes_goodbye(int port);
 /* Whether a plain check of PORT has to leave the TCP handshake unfinished. GREETED is what an
  * earlier check has recognized. */
 bool login_service_needs_half_open(int port, enum login_service greeted);

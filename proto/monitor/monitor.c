@@ -7,6 +7,7 @@
 #include "proto/base/mem.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
+#include "proto/monitor/target_defaults.h"
 #include "quorate/certificate_days.h"
 #include "quorate/duration.h"
 
@@ -163,10 +164,7 @@ static void say_what_differs(json_t *monitor, const struct monitor *m, unsigned 
 	if ((m->type == CHECK_BROWSER || monitor_changes_target(m)) &&
 		(inner = monitor_own_object(monitor, "quorum")) != NULL)
 		json_object_set_new(inner, "rounds", json_integer(m->quorum.rounds));
-	if (m->type == CHECK_REGISTRATION &&
-		(inner = monitor_own_object(monitor, "expect")) != NULL &&
-		!monitor_is_given(inner, "registration_days"))
-		json_object_set_new(inner, "registration_days", json_object());
+	target_defaults_turn_off(monitor);
 	if (!monitor_uses_tls(m))
 		return;
 	inner = monitor_own_object(monitor, "expect");

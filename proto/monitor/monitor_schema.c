@@ -288,7 +288,7 @@ static const struct field request_fields[] = {
 	{.name = "alpn", .type = FIELD_STRINGS, .offset = OF(alpn), .max = ALPN_MAX, .variants = OF_TCP | OF_TLS,
 		.check = alpn_check, .doc = "Application protocols (ALPN) to offer, for example h2; the server must accept one."},
 	{.name = "dialogue", .type = FIELD_LIST, .offset = OF(dialogue), .sub = &step_schema, .max = DIALOGUE_STEPS_MAX,
-		.variants = OF_TCP, .doc = "What to expect and to send, step by step."},
+		.variants = OF_TCP, .doc = "What to expect and to send, step by step; [] for nothing. If omitted, a check of the open port 21, 25 or 587 without TLS expects the greeting ^220."},
 	{.name = "send", .type = FIELD_CREDENTIAL, .offset = OF(send), .min = 1, .max = SEND_MAX_BYTES, .variants = OF_UDP | OF_WEBSOCKET,
 		.doc = "What to send. Over UDP, \\xHH is a byte, and \\r \\n \\t \\0 \\\\ are as in C; an empty datagram if omitted."},
 	{.name = "grpc_service", .type = FIELD_STRING, .offset = OF(grpc_service), .min = 1, .max = GRPC_SERVICE_MAX_BYTES,

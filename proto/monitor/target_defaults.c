@@ -4,7 +4,9 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
+#include "proto/base/url.h"
 #include "proto/monitor/domain.h"
+#include "proto/monitor/login_services.h"
 #include "proto/monitor/monitor_internal.h"
 
 #include <stdlib.h>
@@ -22,13 +24,27 @@ static json_t *registration_days(const json_t *monitor UNUSED, const char *targe
 		"{sisi}", "warning", REGISTRATION_WARNING, "critical", REGISTRATION_CRITICAL);
 }
 
+/* The port of SMTP or FTP stays open while its server is frozen, or turns clients away. */
+static json_t *greeting(const json_t *monitor, const char *target)
+{
+	const struct url url = url_split(target);
+
+	if (!login_service_takes_goodbye(url_port(&url, 0)) ||
+		monitor_asks_for_tls(json_object_get(monitor, "request")) ||
+		text_same(value_text(monitor, "expect.port", NULL), "closed"))
+		return NULL;
+	return json_pack("[{ss}]", "expect_regex", "^220");
+}
+
 static const struct target_default {
 	enum check_kind kind;
 	const char *group, *name;
 	/* Returns a new reference; NULL: the option stays unset. */
 	json_t *(*derive)(const json_t *monitor, const char *target);
+	json_t *(*off)(void);
 } rows[] = {
-	{CHECK_REGISTRATION, "expect", "registration_days", registration_days},
+	{CHECK_REGISTRATION, "expect", "registration_days", registration_days, json_object},
+	{CHECK_TCP, "request", "dialogue", greeting, json_array},
 };
 
 /* MONITOR may have the short form. */
@@ -56,16 +72,27 @@ static bool is_default(const struct target_default *row, const json_t *monitor, 
 	return same;
 }
 
-void target_defaults_fill_in(json_t *monitor)
+static void fill_in(json_t *monitor, bool off)
 {
 	for (const struct target_default *row = rows; row < rows + ARRAY_LEN(rows); row++) {
 		json_t *value = default_of(row, monitor);
 		json_t *group = value ? monitor_own_object(monitor, row->group) : NULL;
 
 		if (group && !monitor_is_given(group, row->name))
-			json_object_set(group, row->name, value);
+			json_object_set_new(
+				group, row->name, off ? row->off() : json_incref(value));
 		json_decref(value);
 	}
+}
+
+void target_defaults_fill_in(json_t *monitor)
+{
+	fill_in(monitor, false);
+}
+
+void target_defaults_turn_off(json_t *monitor)
+{
+	fill_in(monitor, true);
 }
 
 void target_defaults_drop_outdated(json_t *edited, const struct monitor *stored)
@@ -93,7 +120,7 @@ json_t *target_defaults_changed(const struct monitor *old, const struct monitor 
 
 		if (old->type == now->type && is_default(row, before, was) &&
 			is_default(row, after, is) && !is_default(row, after, was))
-			json_object_set(out, path, is ? is : json_null());
+			json_object_set_new(out, path, is ? json_incref(is) : row->off());
 		free(path);
 	}
 	json_decref(before);

@@ -10,6 +10,8 @@
 
 /* Adds those that MONITOR, as people write it, omits. Objects inside it are copied first. */
 void target_defaults_fill_in(json_t *monitor);
+/* Like target_defaults_fill_in(), but adds the empty values that turn them off. */
+void target_defaults_turn_off(json_t *monitor);
 /* Removes from EDITED each default of STORED that it has kept, but that is no longer its default.
  * Objects inside it are copied first. */
 void target_defaults_drop_outdated(json_t *edited, const struct monitor *stored);

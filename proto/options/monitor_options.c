@@ -409,6 +409,8 @@ static json_t *value_of(const struct field *f, json_t *before, const char *text)
 		return add_pair(f, before, text);
 	case FIELD_STRINGS:
 	case FIELD_LIST:
+		if (f->type == FIELD_LIST && strcmp(text, "[]") == 0)
+			return json_array();
 		list = before ? json_incref(before) : json_array();
 		json_array_append_new(list, f->type == FIELD_STRINGS  ? json_string(text)
 					    : f->word && *text != '{' ? f->word(text)

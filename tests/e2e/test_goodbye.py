@@ -36,9 +36,9 @@ class Targets(Servers):
     def port(self, protocol):
         return {"imap": 143, "pop3": 110, "ftp": 21, "postgres": 5432, "ldap": 389}.get(protocol) or free_port()
 
-    def results(self, count, kind, target, *options, trusted=True):
+    def results(self, count, kind, target, *options, trusted=True, timeout="30s"):
         done = subprocess.run([os.path.join(BUILD, "quorate-probe"), "check", "-c", self.conf, "-o", "ndjson", "--concurrency", "1",
-                               "--timeout", "30s", kind, *[target] * count, *options],
+                               "--timeout", timeout, kind, *[target] * count, *options],
                               env={**self.lab.env, "SSL_CERT_FILE": self.ca if trusted else self.other_ca}, capture_output=True, text=True, timeout=240)
         equal(done.stderr, "", f"{kind} {target}: standard error")
         return [json.loads(line) for line in done.stdout.splitlines()]
@@ -173,6 +173,31 @@ def test_goodbye_rootless(lab: Lab) -> None:
         probe = lab.probe(c, name, REGIONS["tokyo"], prefix=("unshare", namespaces, *container)).start()
         lab.wait_connected(c, probe)
         equal("probe.rootless" in probe.text(), name == "rootless", f"{name}: the warning")
+
+
+@needs("netns", "root", "servers", seconds=10)
+def test_default_greeting(lab: Lab) -> None:
+    """The least check of Postfix says goodbye, and fails when Postfix is frozen or turns the client away. `dialogue: []` sees only the port."""
+    t = Targets(lab)
+    log = t.postfix()
+    for port in 25, 587:
+        t.judge(log, r"disconnect from .* quit=1", "lost connection", 2, "tcp", f"localhost:{port}")
+
+    def verdicts(port: int) -> list[str]:
+        return [t.results(1, "tcp", f"localhost:{port}", *more, timeout="3s")[0]["verdict"] for more in ((), ("--dialogue", "[]"))]
+
+    conf = lab.file("postfix/conf")
+    write(conf + "/master.cf", read(conf + "/master.cf") + "21 inet n - n - - smtpd -o smtpd_delay_reject=no -o smtpd_client_restrictions=reject -o reject_code=421\n")
+    master = int(read(lab.file("postfix/spool/pid/master.pid")))
+    os.kill(master, signal.SIGHUP)
+    wait_for(lambda: port_open("127.0.0.1", 21), "the port that greets with 421")
+    equal(verdicts(21), ["down", "up"], "the checks of a server that greets with 421")
+    check("421 " in read(log), "Postfix has logged its greeting")
+    os.killpg(os.getpgid(master), signal.SIGSTOP)
+    try:
+        equal(verdicts(25), ["down", "up"], "the checks of a frozen server")
+    finally:
+        os.killpg(os.getpgid(master), signal.SIGCONT)
 
 
 @needs("netns", "root", "servers", "slow", seconds=15)

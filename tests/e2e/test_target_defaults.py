@@ -3,21 +3,30 @@
 import shlex
 from typing import Any
 
-from browser import Browser
+from browser import Browser, press
 from lab import Coordinator, Lab, check, equal, write
 from needs import needs
 from released import NOW, Released
 from test_dashboard import log_in
-from ui_editor import edit_monitor
+from ui_editor import edit_monitor, save
 
 MONITORS = "/api/v1/monitors"
 DAYS = {"warning": 30, "critical": 7}
+GREETING, OWN = [{"expect_regex": "^220"}], [{"expect": "ESMTP"}]
 # The least input, and its value in 0.10.0 and now.
 LEAST: list[tuple[dict[str, Any], object, object]] = [
     ({"registration": "example.jp"}, DAYS, {}),
     ({"registration": "WWW.Example.CO.JP."}, DAYS, {}),
     ({"registration": "jp.example.com"}, DAYS, DAYS),
     ({"registration": "example.jp", "expect": {"registration_days": {"critical": 3}}}, {"critical": 3}, {"critical": 3}),
+    *(({"tcp": target}, [], GREETING) for target in ("a.test:21", "a.test:25", "[2001:db8::1]:587")),
+    ({"tcp": "a.test:465"}, [], []),
+    ({"tls": "a.test:25"}, [], []),
+    ({"tcp": "a.test:25", "request": {"dialogue": []}}, [], []),
+    ({"tcp": "a.test:25", "request": {"dialogue": OWN}}, OWN, OWN),
+    ({"tcp": "a.test:25", "request": {"tls": True}}, [], []),
+    ({"tcp": "a.test:25", "request": {"starttls": "smtp"}}, [], []),
+    ({"tcp": "a.test:25", "expect": {"port": "closed"}}, [], []),
 ]
 # The options of `monitor add` and `monitor set`, the value afterwards, and whether the command says that it was derived again.
 EDITS: list[tuple[str, str, object, bool]] = [
@@ -27,12 +36,24 @@ EDITS: list[tuple[str, str, object, bool]] = [
     ("--registration example.com --registration-days-critical 3", "--registration example.jp", {"critical": 3}, False),
     ("--registration example.com", "--registration example.jp --registration-days-warning 60", {**DAYS, "warning": 60}, False),
     ("--registration example.jp --registration-days-warning 30 --registration-days-critical 7", "--unset expect.registration_days", {}, False),
+    ("--tcp a.test:22", "--tcp a.test:25", GREETING, True),
+    ("--tcp a.test:25", "--tcp a.test:22", [], True),
+    ("--tcp a.test:25", "--tcp b.test:587", GREETING, False),
+    ("--tcp a.test:25", "--starttls smtp", [], True),
+    ("--tcp a.test:25", "--closed", [], True),
+    ("--tcp a.test:25 --closed", "--unset expect.port", GREETING, True),
+    ("--tcp a.test:25", "--tls a.test:465", [], False),
+    ("--tcp a.test:25", "--dialogue []", [], False),
+    ("--tcp a.test:22", "--tcp a.test:25 --dialogue []", [], False),
+    ("--tcp a.test:25 --dialogue []", "--tcp a.test:587", [], False),
+    ("--tcp a.test:25 --dialogue []", "--unset request.dialogue", GREETING, False),
+    ("--tcp a.test:25 --dialogue 'expect: ESMTP'", "--tcp a.test:2525", OWN, False),
 ]
 
 
 def value(c: Coordinator, name: str) -> object:
     m = c.api.must("GET", f"{MONITORS}/{name}")
-    return m["expect"]["registration_days"]
+    return m["expect"]["registration_days"] if m["type"] == "registration" else m.get("request", {}).get("dialogue") or []
 
 
 def least(prefix: str) -> list[dict[str, Any]]:
@@ -58,8 +79,8 @@ def test_target_defaults(lab: Lab) -> None:
             done = lab.cli(c, "monitor", verb, f"edit{i}", *shlex.split(options))
             check(done.returncode == 0, f"{options}: {done.stderr}")
         equal((value(c, f"edit{i}"), "its default depends on" in done.stderr), (expected, says), f"{add}, then {change}")
-    c.api.must("POST", "/api/v1/organizations", {"name": "acme", "defaults": {"expect": {"registration_days": {"warning": 9}}}})
-    for name, monitor, expected in [("own-days", {"registration": "example.jp"}, {"warning": 9})]:
+    c.api.must("POST", "/api/v1/organizations", {"name": "acme", "defaults": {"expect": {"registration_days": {"warning": 9}}, "request": {"dialogue": []}}})
+    for name, monitor, expected in [("own-days", {"registration": "example.jp"}, {"warning": 9}), ("no-greeting", {"tcp": "a.test:25"}, [])]:
         c.api.must("POST", MONITORS, {"name": name, "organization": "acme", **monitor})
         equal(value(c, name), expected, f"{monitor} with the organization's defaults")
 
@@ -75,15 +96,15 @@ def test_target_defaults_upgrade(lab: Lab) -> None:
     c.stop()
     NOW.run(c).start()
     for name in before:
-        for query in "", "?effective=true":
-            read = c.api.must("GET", f"{MONITORS}/{name}{query}")
-            c.api.must("PUT", f"{MONITORS}/{name}", read)
+        c.api.must("PUT", f"{MONITORS}/{name}", c.api.must("GET", f"{MONITORS}/{name}"))
     for programs in old, NOW:
         exported = write(lab.file("export.yml"), programs.quorate(lab, c, "export").stdout)
         for argv in [("apply", "-f", exported, "--no-wait"), *(("monitor", "set", name, "--memo", programs.folder) for name in before)]:
             done = programs.quorate(lab, c, *argv)
             check(done.returncode == 0, f"{argv}: {done.stderr}")
     equal((values(c, "old"), revisions(c)), ([was for _, was, _ in LEAST], before), "the stored monitors")
+    for name in before:  # this states the thresholds of certificates, which is a new revision
+        c.api.must("PUT", f"{MONITORS}/{name}", c.api.must("GET", f"{MONITORS}/{name}?effective=true"))
     c.api.must("POST", "/api/v1/apply", {"monitors": least("new")})
     c.stop()
     old.run(c).start()
@@ -100,7 +121,13 @@ def test_target_defaults_editor(lab: Lab) -> None:
         ({"registration": "example.jp", "expect": {"registration_days": DAYS}}, {"Memo": "a"}, DAYS),
         ({"registration": "example.com"}, {"Target": "example.jp"}, {}),
         ({"registration": "example.jp"}, {"Target": "example.com"}, DAYS),
+        ({"tcp": "a.test:25", "request": {"dialogue": []}}, {"Memo": "a"}, []),
+        ({"tcp": "a.test:25"}, {"Target": "a.test:22"}, []),
+        ({"tcp": "a.test:22"}, {"Target": "a.test:25"}, GREETING),
     ]
     for i, (monitor, fields, expected) in enumerate(rows):
         edit_monitor(browser, c.api.must("POST", MONITORS, {"name": f"m{i}", **monitor})["id"], fields)
         equal(value(c, f"m{i}"), expected, f"{monitor} after {fields}")
+    press(browser, "Remove step 1")
+    save(browser)
+    equal(value(c, f"m{len(rows) - 1}"), [], "the dialogue without its last step")

@@ -125,6 +125,7 @@ static const struct import_case endpoints[] = {
 	 "- {name: f, url: 'ssh://f.example', conditions: ['[CONNECTED] == true']}\n"
 	 "external-endpoints: [{name: g, token: potato}]\nsuites: [{name: h}]\n",
 		"monitors:\n- name: a\n  ping: a.example\n- name: b\n  tcp: b.example:25\n"
+		"  request:\n    dialogue: []\n"
 		"- name: c\n  tls: c.example:636\n  expect:\n    certificate_days:\n      "
 		"critical: 2\n"
 		"      counts_as: down\n"

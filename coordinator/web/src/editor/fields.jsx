@@ -57,6 +57,8 @@ export const defaultName = ({ type, target }) => (target && type !== 'heartbeat'
 /** @param {EditedMonitor} monitor @param {string} path @param {unknown} value */
 const withOption = (monitor, path, value) => /** @type {EditedMonitor} */ (withValue(monitor, path.split('.'), value));
 
+const DIALOGUE = 'request.dialogue';
+
 /** Whether MONITOR keeps cookies without the option; see proto/monitor/follow.c. @param {EditedMonitor} monitor */
 const impliesCookies = (monitor) =>
   valueAt(monitor, FOLLOW) === true && !Object.keys(valueAt(monitor, 'request.headers') ?? {}).some((name) => /^cookie$/i.test(name));
@@ -139,6 +141,9 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, s
   /** @param {EditedMonitor} next */
   const write = (next) => {
     if (next.interval !== value.interval && hasImpliedTimeout(builtIn, value)) next = withOption(next, 'timeout', undefined);
+    // Removing the last step turns the dialogue off. Only removing the option restores its default.
+    if (next.type === type && added.has(DIALOGUE) && valueAt(value, DIALOGUE) && !valueAt(next, DIALOGUE))
+      next = withOption(next, DIALOGUE, []);
     if (valueAt(next, COOKIES) !== valueAt(value, COOKIES)) hadCookies.current = false;
     else if (impliesCookies(value) && (valueAt(value, COOKIES) ?? cookiesByDefault) === undefined) hadCookies.current = true;
     const states = valueAt(next, FOLLOW) && !impliesCookies(next) ? true : undefined;
