@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "proto/monitor/login_services.h"
 
+#include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
 
 #include <string.h>
@@ -73,14 +74,18 @@ static bool expects_greeting(const struct request *r, const char *greeting)
 enum login_service login_service_of_monitor(const struct monitor *m)
 {
 	const struct request *r = m->request;
+	const struct dialogue_step *first = r->dialogue.item;
 	char host[MONITOR_HOST_SIZE];
 	int port;
 
+	monitor_destination(m, host, &port);
+	if (login_service_takes_goodbye(port) && !r->tls && r->starttls < 0 && r->dialogue.n == 1 &&
+		text_same(first->expect_regex, DEFAULT_GREETING_REGEX))
+		return LOGIN_SERVICE_NONE;
 	for (enum login_service s = LOGIN_SERVICE_NONE + 1; s < LOGIN_SERVICE_COUNT; s++)
 		if (r->starttls >= 0 ? r->starttls == services[s].starttls
 				     : expects_greeting(r, services[s].greeting))
 			return s;
-	monitor_destination(m, host, &port);
 	return service_at(port);
 }
 

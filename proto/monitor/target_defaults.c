@@ -33,7 +33,7 @@ static json_t *greeting(const json_t *monitor, const char *target)
 		monitor_asks_for_tls(json_object_get(monitor, "request")) ||
 		text_same(value_text(monitor, "expect.port", NULL), "closed"))
 		return NULL;
-	return json_pack("[{ss}]", "expect_regex", "^220");
+	return json_pack("[{ss}]", "expect_regex", DEFAULT_GREETING_REGEX);
 }
 
 static const struct target_default {

@@ -261,6 +261,34 @@ static void a_recognized_service_never_gets_a_bare_close(void **state UNUSED)
 	}
 }
 
+/* The monitors of a service get no samples. */
+static void the_default_greeting_makes_no_service_of_a_port(void **state UNUSED)
+{
+	static const struct {
+		const char *check;
+		enum login_service service;
+	} rows[] = {
+		{"\"tcp\":\"a:25\",\"request\":{\"dialogue\":[]}", LOGIN_SERVICE_NONE},
+		{"\"tcp\":\"a:25\",\"request\":{\"dialogue\":[{\"expect_regex\":\"^220\"}]}",
+			LOGIN_SERVICE_NONE},
+		{"\"tcp\":\"a:25\",\"request\":{\"dialogue\":[{\"expect\":\"220\"}]}",
+			LOGIN_SERVICE_SMTP},
+		{"\"tcp\":\"a:2525\",\"request\":{\"dialogue\":[{\"expect_regex\":\"^220\"}]}",
+			LOGIN_SERVICE_SMTP},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct problems problems = {0};
+		struct monitor m;
+		char *text = mem_printf("{\"name\":\"x\",%s}", rows[i].check);
+		json_t *in = json_loads(text, 0, NULL);
+		assert_int_equal(monitor_decode(in, SCHEMA_STRICT, "", &m, &problems), 0);
+		assert_int_equal(login_service_of_monitor(&m), rows[i].service);
+		monitor_clear(&m);
+		json_decref(in);
+		free(text);
+	}
+}
+
 static void checks_that_a_server_counts_get_a_warning(void **state UNUSED)
 {
 	static const struct {
@@ -383,6 +411,7 @@ int main(void)
 		cmocka_unit_test(an_abandoned_attempt_is_not_reset),
 		cmocka_unit_test(a_server_with_a_known_greeting_sees_no_further_check),
 		cmocka_unit_test(a_recognized_service_never_gets_a_bare_close),
+		cmocka_unit_test(the_default_greeting_makes_no_service_of_a_port),
 		cmocka_unit_test(checks_that_a_server_counts_get_a_warning),
 		cmocka_unit_test(a_rejected_server_gets_nothing_but_the_goodbye),
 	};
