@@ -31,6 +31,7 @@ struct relay {
 	struct relay_hooks hooks;
 	struct sockaddr_un at;
 	int listener, local; /* -1: none */
+	int *half_closed;
 	struct loop_fd on_listener, on_local, on_dial;
 	struct timer more; /* continues when one turn was not enough */
 	unsigned char greeting[GREETING_BYTES];
@@ -177,12 +178,24 @@ static void stop_listening(struct relay *r)
 	r->listener = -1;
 }
 
+void relay_release(int *half_closed)
+{
+	if (*half_closed != -1)
+		close(*half_closed);
+	*half_closed = -1;
+}
+
+/*
+ * nanomsg ignores a hangup that comes just after the greeting, and then never connects again. It
+ * does see the end of the data, so the socket is only shut down for writing.
+ */
 static void drop_local(struct relay *r)
 {
 	if (r->local == -1)
 		return;
 	loop_fd_clear(&r->on_local);
-	close(r->local);
+	(void)shutdown(r->local, SHUT_WR);
+	*r->half_closed = r->local;
 	r->local = -1;
 	r->greeted = 0;
 }
@@ -225,6 +238,7 @@ static void on_connection(void *arg, int fd, int what UNUSED)
 	if (local == -1)
 		return;
 	drop_local(r); /* nanomsg has given up its earlier connection */
+	relay_release(r->half_closed);
 	r->local = local;
 	loop_fd_init(&r->on_local, r->loop, local, on_greeting, r);
 	loop_fd_set(&r->on_local, WATCH_READ);
@@ -256,12 +270,13 @@ static int listen_at(struct relay *r, const char *path)
 	return 0;
 }
 
-struct relay *relay_open(
-	struct loop *loop, const char *path, struct dial *dial, const struct relay_hooks *hooks)
+struct relay *relay_open(struct loop *loop, const char *path, int *half_closed, struct dial *dial,
+	const struct relay_hooks *hooks)
 {
 	struct relay *r = mem_alloc(sizeof *r);
 	*r = (struct relay){
 		.loop = loop, .dial = dial, .hooks = *hooks, .listener = -1, .local = -1};
+	r->half_closed = half_closed;
 	if (listen_at(r, path)) {
 		free(r);
 		return NULL;

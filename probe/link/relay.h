@@ -22,10 +22,16 @@ struct relay_hooks {
 	void *arg;
 };
 
-/* Listens at PATH until nanomsg has connected. An existing file is replaced. DIAL is borrowed until
- * relay_close(). Returns NULL after logging why. */
-struct relay *relay_open(
-	struct loop *loop, const char *path, struct dial *dial, const struct relay_hooks *hooks);
+/*
+ * Listens at PATH until nanomsg has connected. An existing file is replaced. DIAL is borrowed until
+ * relay_close(). Returns NULL after logging why.
+ *
+ * *HALF_CLOSED outlives the relays of one PATH, and begins as -1. It holds nanomsg's previous
+ * connection until nanomsg makes a new one, or until relay_release().
+ */
+struct relay *relay_open(struct loop *loop, const char *path, int *half_closed, struct dial *dial,
+	const struct relay_hooks *hooks);
 void relay_close(struct relay *r); /* accepts NULL */
+void relay_release(int *half_closed);
 
 #endif

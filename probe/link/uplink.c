@@ -62,6 +62,7 @@ struct uplink {
 	bool is_unresolved, uses_ip;
 	struct dial *dial;
 	struct relay *relay;
+	int half_closed;                       /* see relay_open() */
 	struct preface_exchange *introduction; /* valid in PREFACE */
 	int64_t spliced_at_ms;
 	char *logged[UPLINK_ADDRESSES_MAX]; /* the last failure that was logged, for each address */
@@ -241,7 +242,7 @@ static void accepted(struct uplink *u)
 	struct relay_hooks hooks = {.spliced = on_spliced, .ended = on_ended, .arg = u};
 	preface_exchange_free(u->introduction); /* from now on the relay watches the connection */
 	u->introduction = NULL;
-	u->relay = relay_open(u->loop, u->config.path, u->dial, &hooks);
+	u->relay = relay_open(u->loop, u->config.path, &u->half_closed, u->dial, &hooks);
 	if (!u->relay) {
 		give_up(u, UPLINK_FAILED, "the local socket could not be created");
 		return;
@@ -321,7 +322,7 @@ struct uplink *uplink_new(
 	struct loop *loop, struct curl_loop *cl, const struct uplink_config *config)
 {
 	struct uplink *u = mem_alloc(sizeof *u);
-	*u = (struct uplink){.loop = loop, .cl = cl, .config = *config};
+	*u = (struct uplink){.loop = loop, .cl = cl, .config = *config, .half_closed = -1};
 	ensure(config->dial->coordinator->addresses.n >= 1 &&
 		config->dial->coordinator->addresses.n <= UPLINK_ADDRESSES_MAX);
 	timer_init(&u->timer, loop, on_timer, u);
@@ -334,6 +335,7 @@ void uplink_free(struct uplink *u)
 	if (!u)
 		return;
 	close_connection(u);
+	relay_release(&u->half_closed);
 	timer_clear(&u->timer);
 	for (size_t i = 0; i < UPLINK_ADDRESSES_MAX; i++)
 		free(u->logged[i]);

@@ -19,6 +19,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 
 #define TOKEN "token-0123456789abcdef"
 #define OTHER "sha256//AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="
@@ -514,7 +515,7 @@ static int greet(struct world *w)
 	fcntl(fd, F_SETFL, O_NONBLOCK);
 	greeting_make(greeting, GREETING_REQ);
 	assert_int_equal(write(fd, greeting, sizeof greeting), sizeof greeting);
-	wait_log(w, "new=spliced");
+	test_wait(w->loop, poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 0) == 1);
 	assert_int_equal(read(fd, greeting, sizeof greeting), sizeof greeting);
 	assert_true(greeting_is(greeting, GREETING_REP));
 	return fd;
@@ -597,6 +598,24 @@ static void a_slow_local_reader_stops_the_coordinator(void **state)
 	assert_int_equal(moved, BULK);
 	assert_int_equal(wrong, 0);
 	close(client);
+}
+
+/* nanomsg ignores a hangup just after the greeting, and would never connect again. */
+static void the_local_side_sees_an_end_but_no_hangup(void **state)
+{
+	struct world *w = *state;
+	char byte;
+	start(w, DOOR_HOLD);
+	struct pollfd local = {.fd = greet(w)};
+	cut(w);
+	test_wait(w->loop, read(local.fd, &byte, 1) == 0);
+	assert_int_equal(poll(&local, 1, 0), 0);
+
+	advance_to(w, is_listening, 0);
+	int next = greet(w);
+	test_wait(w->loop, poll(&local, 1, 0) == 1); /* no descriptor is kept beyond that */
+	close(next);
+	close(local.fd);
 }
 
 static void a_stranger_on_the_local_socket_is_dropped(void **state)
@@ -732,6 +751,7 @@ int main(void)
 		WORLD_TEST(a_certificate_that_is_turned_down_gets_a_second_try),
 		WORLD_TEST(a_slow_coordinator_stops_the_sender),
 		WORLD_TEST(a_slow_local_reader_stops_the_coordinator),
+		WORLD_TEST(the_local_side_sees_an_end_but_no_hangup),
 		WORLD_TEST(a_stranger_on_the_local_socket_is_dropped),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
