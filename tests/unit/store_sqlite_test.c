@@ -322,8 +322,8 @@ static void released_schemas_open_with_their_content(void **state)
 		fixture_open(f);
 		char old[40];
 		snprintf(old, sizeof(old), "state.db.schema-%d", version);
-		assert_int_equal(access(path_in(f, old), F_OK),
-			version < (int)ARRAY_LEN(old_state) ? 0 : -1);
+		/* 0.10.0 leaves the version 13 or more, and reads the store after this start too. */
+		assert_int_equal(access(path_in(f, old), F_OK), version < 13 ? 0 : -1);
 		assert_int_equal(count_objects(f), 1);
 		assert_int_equal(store_last_sequence(f->store), 41);
 		store_query_alerts(f->store,

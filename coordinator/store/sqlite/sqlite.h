@@ -20,6 +20,8 @@ struct sqlite_schema {
 	const char *const *steps;
 	int n_steps;
 };
+/* The steps of state.db from this version to SINCE_FLOOR change nothing but the number. */
+#define STATE_BEFORE_FLOOR 13
 extern const struct sqlite_schema sqlite_state_schema, sqlite_results_schema;
 
 /* The version of the schema that DB has. -1 and WHY: the schema is newer than SCHEMA, or DB belongs to another program. */
