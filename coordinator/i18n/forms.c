@@ -17,7 +17,7 @@ static const struct {
 		"%.0sThis label silences nothing without a silent route. The monitor's form can add one.",
 		"%.0s誰にも通知しないルートがないため、このラベルでは通知は止まりません。ルートはモニターのフォームで追加できます。"},
 	/* ---- lists */
-	{"line %d is not UTF-8; name the character set with --charset, such as windows-1252 or Shift_JIS, or save it as 'CSV UTF-8'",
+	{"line %d is not UTF-8; name the character set with --charset (API: charset), such as windows-1252 or Shift_JIS, or save it as 'CSV UTF-8'",
 		"Line %d is not UTF-8. Enter the character set, such as windows-1252 or Shift_JIS, or save the file as 'CSV UTF-8'.",
 		"%d 行目が UTF-8 ではありません。文字コード（Shift_JIS、windows-1252 など）を入力するか、「CSV UTF-8」として保存してください。"},
 	{"its byte order mark says %s, not %s; omit --charset",

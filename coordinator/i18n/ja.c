@@ -27,8 +27,8 @@ const struct translation catalog_ja[] = {
 	/* ---- lists from spreadsheets */
 	{"accepted: either {\"text\": a string} or {\"base64url\": the bytes of a file, without padding, \"charset\": optionally the name of their character set}",
 		"指定できる値：{\"text\": 文字列} または {\"base64url\": パディングなしのファイルの内容, \"charset\": 文字コードの名前（省略可）}"},
-	{"line %d is not UTF-8; name the character set with --charset, such as windows-1252 or Shift_JIS, or save it as 'CSV UTF-8'",
-		"%d 行目が UTF-8 ではありません。--charset で文字コード（Shift_JIS、windows-1252 など）を指定するか、「CSV UTF-8」として保存してください"},
+	{"line %d is not UTF-8; name the character set with --charset (API: charset), such as windows-1252 or Shift_JIS, or save it as 'CSV UTF-8'",
+		"%d 行目が UTF-8 ではありません。--charset（API では charset）で文字コード（Shift_JIS、windows-1252 など）を指定するか、「CSV UTF-8」として保存してください"},
 	{"line %d is not valid %s; check the file's character set, or save it as 'CSV UTF-8'",
 		"%d 行目は %s として正しくありません。ファイルの文字コードを確認するか、「CSV UTF-8」として保存してください"},
 	{"line %d has a zero byte, as UTF-16 without a byte order mark has; save it as 'CSV UTF-8'",

@@ -86,7 +86,7 @@ static void say_invalid(
 			line, set->name);
 	else
 		tr_format(why, MESSAGE_SIZE,
-			"line %d is not UTF-8; name the character set with --charset, such as windows-1252 or Shift_JIS, or save it as 'CSV UTF-8'",
+			"line %d is not UTF-8; name the character set with --charset (API: charset), such as windows-1252 or Shift_JIS, or save it as 'CSV UTF-8'",
 			line);
 }
 
