@@ -82,7 +82,7 @@ json_t *cli_named_coverage(struct cli *cli, const struct args *args)
 
 /*
  * If MT recurs and has no time zone, sets that of its organization, or else that of the API
- * key's organization. The API would use UTC. Returns an enum cli_exit.
+ * key's organization. A coordinator of 0.10.0 would use UTC. Returns an enum cli_exit.
  */
 static int use_local_zone(struct cli *cli, json_t *mt)
 {

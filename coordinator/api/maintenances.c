@@ -4,7 +4,6 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/maintenance.h"
-#include "coordinator/registry/zones.h"
 
 #include <string.h>
 
@@ -56,7 +55,6 @@ static json_t *maintenance_json(struct api_request *r, const void *object, bool 
 	json_t *out = schema_encode(&maintenance_schema, 0, mt);
 
 	coverage_describe(r->coordinator->registry, &mt->about, out);
-	zones_warn_of_maintenance(r->coordinator->registry, mt->about.organization, r->body, out);
 	json_object_set_new(out, "on", json_boolean(mt->on));
 	json_object_set_new(out, "window",
 		mt->more ? json_pack("{s:o, s:o}", "from", json_time(mt->window.from_wall_ms), "to",

@@ -313,8 +313,6 @@ const struct translation catalog_ja[] = {
 		"'%s' による %s までの交代は当番表とともに削除されます。別の当番表には `quorate rota take` で追加できます"},
 	{"a monitor is selected if it matches any one of monitors, services and labels; 'match: all' (--match all) requires all of them",
 		"monitors、services、labels のいずれか 1 つに一致するモニターが対象になります。すべてに一致するものに限るには 'match: all' (--match all) を指定します"},
-	{"is not set, so the time of day is in UTC and not in the local time zone; give a zone such as Asia/Tokyo, or UTC",
-		"未設定のため、時刻は現地時間ではなく UTC として扱われます。Asia/Tokyo や UTC などのタイムゾーンを指定してください"},
 	{"this route can only wake, so it does not report that a customer has muted or closed an alert; add a chat or an email address",
 		"このルートには呼び出し用のチャネルしかないため、顧客によるアラートのミュートや終了は通知されません。チャットかメールアドレスを追加してください"},
 	{"route '%.200s' loses its last monitor; if that is not intended, adapt the route's services and labels, or the monitor's",

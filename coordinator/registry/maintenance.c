@@ -36,7 +36,7 @@ static const struct field fields[] = {
 	{.name = "at", .type = FIELD_STRING, .offset = OF(at), .min = 1, .max = 5, .check = check_at,
 		.doc = "With every: the time of day, such as 02:00."},
 	{.name = "zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(zone), .min = 1, .max = 64,
-		.doc = "With every: the IANA time zone of that time, such as Asia/Tokyo; the default is UTC."},
+		.doc = "With every: the IANA time zone of that time, such as Asia/Tokyo. If omitted, it is the zone that it has already, else that of its organization, else that of `default`, else UTC."},
 	{.name = "reason", .type = FIELD_STRING, .offset = OF(reason), .min = 1, .max = REASON_MAX, .doc = "What for."},
 	{.name = "announce", .type = FIELD_STRING, .offset = OF(announce), .min = 1, .max = REASON_MAX,
 		.doc = "The announcement on status pages, shown from two weeks before until it ends; none if omitted."},
@@ -208,6 +208,22 @@ static void check_one_time(struct maintenance *mt, struct problems *p)
 		problems_add(p, "to", "accepted: at most 366 days after from");
 }
 
+void maintenance_fill_in_zone(
+	struct registry *r, struct maintenance *mt, const struct maintenance *old)
+{
+	const char *owner = mt->about.organization;
+	const struct organization *o = owner ? registry_organization(r, owner) : NULL;
+
+	if (!recurs(mt) || mt->zone)
+		return;
+	if (old && old->zone)
+		mt->zone = mem_strdup(old->zone);
+	else if (o && o->time_zone)
+		mt->zone = mem_strdup(o->time_zone);
+	else
+		mt->zone = mem_strdup(registry_time_zone(r, ORGANIZATION_DEFAULT));
+}
+
 static void check_recurring(struct maintenance *mt, struct problems *p)
 {
 	if (!mt->at)
@@ -219,10 +235,8 @@ static void check_recurring(struct maintenance *mt, struct problems *p)
 		problems_add(p, "for", "accepted with every: at most 31 days");
 	if (mt->to_wall_ms != UNSET && mt->to_wall_ms <= mt->created_wall_ms)
 		problems_add(p, "to", "is in the past; accepted: a future time");
-	if (!mt->zone)
-		mt->zone = mem_strdup("UTC");
 	/* Not a rule of the field, because stored objects must still load. */
-	else if (!recurrence_zone_known(mt->zone))
+	if (!recurrence_zone_known(mt->zone))
 		problems_add(p, "zone",
 			"'%s' is not a time zone of this system; accepted: an IANA name such as Asia/Tokyo or Europe/Berlin",
 			mt->zone);
@@ -243,6 +257,7 @@ static void check(const struct draft *d, struct problems *p)
 	coverage_check_draft(d, &maintenance_type, &mt->about, p);
 	if (mt->announce && !p->total)
 		mt->announced_to = coverage_audience(d->registry, &mt->about, p);
+	maintenance_fill_in_zone(d->registry, mt, old);
 	if (recurs(mt))
 		check_recurring(mt, p);
 	else
@@ -294,7 +309,7 @@ static bool has_passed(const struct maintenance *mt, int64_t wall_ms)
 	if (mt->to_wall_ms <= wall_ms)
 		return mt->to_wall_ms >= mt->from_wall_ms;
 	return recurs(mt) && mt->at && mt->for_ms != UNSET && mt->for_ms <= RECURRENCE_FOR_MAX_MS &&
-	       (!mt->zone || recurrence_zone_known(mt->zone)) && !window_at(mt, wall_ms, &next);
+	       mt->zone && recurrence_zone_known(mt->zone) && !window_at(mt, wall_ms, &next);
 }
 
 /* A file can shorten a running maintenance, but does not reopen one that was ended by hand. */

@@ -39,6 +39,11 @@ struct maintenance {
 };
 extern const struct schema maintenance_schema;
 
+/* Gives MT its default time zone, if it recurs and has none. OLD is the version that it replaces,
+ * or NULL. */
+void maintenance_fill_in_zone(
+	struct registry *r, struct maintenance *mt, const struct maintenance *old);
+
 /* The maintenance that covers M now; of several, the one that ends last. NULL: none. */
 const struct maintenance *registry_maintenance_of(struct registry *r, const struct monitor *m);
 /* The last instant of the windows of M that contain WALL_MS; UNSET: none does. A recurring window

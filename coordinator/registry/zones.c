@@ -7,10 +7,6 @@
 #include "coordinator/registry/references.h"
 #include "proto/base/calendar_event.h"
 #include "proto/base/clock.h"
-#include "proto/base/i18n.h"
-#include "proto/base/json_edit.h"
-#include "proto/base/member.h"
-#include "proto/base/text.h"
 #include "quorate/duration.h"
 
 #include <time.h>
@@ -61,21 +57,6 @@ void zones_warn_of_utc(struct registry *r, const struct monitor *m, struct probl
 		problems_add(p, "expect.time_zone",
 			"is not set, so the schedule is in UTC, while the coordinator's host uses %s; give the zone of the host that runs the job",
 			tzname[0]);
-}
-
-void zones_warn_of_maintenance(
-	struct registry *r, const char *organization, const json_t *in, json_t *out)
-{
-	if (!member_text(in, "at") || member_text(in, "zone"))
-		return;
-	const struct organization *o = organization ? registry_organization(r, organization) : NULL;
-	if (!o || !o->time_zone)
-		o = registry_organization(r, ORGANIZATION_DEFAULT);
-	if (o && o->time_zone && !text_same(o->time_zone, "UTC") &&
-		!text_same(o->time_zone, "Etc/UTC"))
-		json_add_warning(out, "zone",
-			json_string(tr(
-				"is not set, so the time of day is in UTC and not in the local time zone; give a zone such as Asia/Tokyo, or UTC")));
 }
 
 static void add_if_unknown(

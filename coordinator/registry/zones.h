@@ -14,10 +14,6 @@ void zones_check_monitor(const struct monitor *m, const char *path, struct probl
 /* Adds a warning if M is a heartbeat whose schedule is in UTC only for lack of a time zone, while
  * this machine has another one. */
 void zones_warn_of_utc(struct registry *r, const struct monitor *m, struct problems *p);
-/* Adds a warning to OUT if IN, a maintenance as it was written, recurs in UTC for lack of a zone,
- * while its ORGANIZATION (may be NULL) or else `default` has another one. */
-void zones_warn_of_maintenance(
-	struct registry *r, const char *organization, const json_t *in, json_t *out);
 /* Adds a problem with MEMBER of the object at PATH if ZONE is set and unknown. */
 void zones_check_name(const char *zone, const char *path, const char *member, struct problems *p);
 /* A new list with a sentence for each stored object whose time zone is unknown; 20 at most. */

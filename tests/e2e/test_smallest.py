@@ -18,26 +18,43 @@ JARGON = re.compile(r".*(quorum|seat|\bvot|undetermined|seen from|1 of 1 re|\bro
 
 @needs()
 def test_maintenance_zone(lab: Lab) -> None:
-    """The command line gives a new recurring window the local zone. Files and the API keep UTC, and warn."""
+    """A recurring window gets the local zone by every way, and keeps it."""
     c = lab.coordinator().start()
     for name, zone in (("default", "Asia/Tokyo"), ("acme", "Europe/Berlin"), ("bare", None)):
         c.api.must("POST", f"{V1}/organizations", {"name": name, "time_zone": zone})
     c.api.must("POST", f"{V1}/monitors", {"name": "db", "tcp": "db.example.net:5432", "service": "db"})
     nightly = ("--service", "nas", "--every", "day", "--at", "02:00", "--for", "1h")
-    for more, zone in (((), "Asia/Tokyo"), (("--org", "acme"), "Europe/Berlin"), (("--org", "bare"), "Asia/Tokyo"), (("--zone", "UTC"), "UTC")):
-        said = lab.cli(c, "maintenance", "add", *nightly, *more).stderr
-        check(f"at 02:00 {zone} " in said and "warning: zone" not in said, f"{more}: {said}")
+    window = {"services": ["nas"], "every": ["day"], "at": "02:00", "for": "1h"}
 
-    window = {"services": ["db"], "every": ["day"], "at": "03:00", "for": "1h"}
-    made = c.api.must("POST", f"{V1}/maintenances", window)
-    equal((made["zone"], [w["path"] for w in made["warnings"]]), ("UTC", ["zone"]), "a window from the API")
+    def zones() -> list[str]:
+        return [m["zone"] for m in c.api.items(f"{V1}/maintenances")]
+
+    def apply(**lists: object) -> None:
+        done = lab.cli(c, "apply", "-f", write(lab.file("nightly.yml"), json.dumps(lists)))
+        equal(done.returncode, 0, f"apply: {done.stderr}")
+
+    def clear() -> None:
+        for m in c.api.items(f"{V1}/maintenances"):
+            c.api.must("DELETE", f"{V1}/maintenances/{m['id']}")
+
+    for more, given, zone in (((), {}, "Asia/Tokyo"), (("--org", "acme"), {"organization": "acme"}, "Europe/Berlin"),
+                              (("--org", "bare"), {"organization": "bare"}, "Asia/Tokyo"), (("--zone", "UTC"), {"zone": "UTC"}, "UTC")):
+        apply(maintenances=[window | given])
+        lab.cli(c, "maintenance", "add", *nightly, *more)
+        c.api.must("POST", f"{V1}/maintenances", window | given)
+        equal(zones(), [zone] * 3, f"the zones by file, command line and API, with {given}")
+        clear()
+
+    apply(maintenances=[window | {"zone": "UTC"}])
+    apply(maintenances=[window | {"for": "2h"}])
+    c.api.must("PUT", f"{V1}/maintenances/{c.api.items(f'{V1}/maintenances')[0]['id']}", window | {"organization": "default"})
+    equal(zones(), ["UTC"], "the zone after updates that omit it")
+    clear()
+
+    apply(organizations=[{"name": "new", "time_zone": "America/Lima"}], maintenances=[window | {"organization": "new"}])
     once = c.api.must("POST", f"{V1}/maintenances", {"services": ["db"], "for": "1h"})
-    for stored, zone in ((made, "UTC"), (once, "Asia/Tokyo")):
-        done = lab.cli(c, "maintenance", "set", stored["id"], *nightly)
-        equal(c.api.must("GET", f"{V1}/maintenances/{stored['id']}").get("zone"), zone, f"the zone after a change ({done.stderr})")
-    for given in ({}, {"zone": "UTC"}):
-        done = lab.cli(c, "apply", "-f", write(lab.file("nightly.yml"), json.dumps({"maintenances": [{**window, **given}]})))
-        equal((done.returncode, "is in UTC" in done.stdout + done.stderr), (0, not given), f"apply: {done.stdout}{done.stderr}")
+    c.api.must("PUT", f"{V1}/maintenances/{once['id']}", window)
+    equal(sorted(zones()), ["America/Lima", "Asia/Tokyo"], "the zones of an organization in the same file, and of a window that begins to recur")
 
 
 @needs()

@@ -8,7 +8,6 @@
 #include "coordinator/registry/reporting/listings.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/reporting/objectives.h"
-#include "coordinator/registry/zones.h"
 
 #include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
@@ -258,6 +257,11 @@ static bool match(struct applying *a, struct put *put, struct problems *p)
 	put->replaces = old;
 	if (stages && type->check_in_file)
 		type->check_in_file(written, put->path, p);
+	if (stages && type == &maintenance_type) { /* its zone decides whether it is over */
+		transaction_enter(a->request.transaction);
+		maintenance_fill_in_zone(a->registry, written, old);
+		transaction_leave(a->request.transaction);
+	}
 	if (stages && type->is_over && type->is_over(written, old)) {
 		json_add_warning(apply_add_object_result(a, type, PLAN_UNCHANGED, written, NULL),
 			"to", json_string(tr("has ended, and can be removed from the file")));
@@ -369,8 +373,6 @@ static void stage(struct applying *a, const struct object_type *type, const json
 			a, object_title(type, staged->old), *source_of(type, staged->old), path, p);
 	result = apply_add_object_result(a, type, staged->kind, staged->now,
 		staged->kind == PLAN_UPDATE ? staged_changes(staged) : NULL);
-	if (type == &maintenance_type)
-		zones_warn_of_maintenance(a->registry, object_owner(type, staged->now), in, result);
 	if (definitions > 1)
 		json_add_warning(result, "name",
 			json_string(tr("is defined more than once; the last definition applies")));

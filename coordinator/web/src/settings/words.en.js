@@ -17,7 +17,7 @@ export default {
   'h_maintenance.announce': 'Shown on status pages from two weeks before. Empty: not announced.',
   'h_maintenance.organization': 'All its monitors, or only those selected.',
   'h_maintenance.at': 'When each window begins, such as 02:00.',
-  'h_maintenance.zone': 'Of the time of day. Empty: UTC.',
+  'h_maintenance.zone': 'Of the time of day. Empty: unchanged, or that of the organization.',
   'h_maintenance.to': 'The end, in place of a duration. With repetition: no window begins later.',
   secret_title: 'Secrets',
   secret_new: 'New secret',

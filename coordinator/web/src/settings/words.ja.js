@@ -17,7 +17,7 @@ export default {
   'h_maintenance.announce': '2 週間前からステータスページに表示されます。空欄の場合は告知しません。',
   'h_maintenance.organization': '組織のすべてのモニター、または選択したものだけが対象です。',
   'h_maintenance.at': '毎回の開始時刻。例：02:00。',
-  'h_maintenance.zone': '開始時刻のタイムゾーン。空欄の場合は UTC です。',
+  'h_maintenance.zone': '開始時刻のタイムゾーン。空欄の場合は現在の設定、または組織のタイムゾーンです。',
   'h_maintenance.to': '期間の代わりに指定する終了時刻です。繰り返す場合は、これ以降は開始しません。',
   secret_title: 'シークレット',
   secret_new: 'シークレットを作成',
