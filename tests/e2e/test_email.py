@@ -246,7 +246,7 @@ def test_email_proxy(lab: Lab) -> None:
     """The mails of an organization pass squid, which gets the mail server's address and not its name. Others see no words of that server."""
     Network(lab)
     server, password = MailServer(lab), lab.secret("correct-horse-battery")
-    ports = list(server.ports.values())
+    ports = [server.ports["starttls"], server.ports["tls"]]
     squid = Squid(lab, ports, "quorate", password).start()
     rules = {"allow": ["127.0.0.1/32"], "ports": ports, "proxy": f"http://quorate@10.77.0.1:{squid.port}",
              "proxy_password_file": write(lab.file("proxy.password"), password + "\n", 0o600)}

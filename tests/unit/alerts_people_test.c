@@ -48,11 +48,6 @@ void notify_each_operator_channel(const struct notify *n UNUSED, const char *org
 	fn(arg, &(struct channel_conf){.name = name}, 0);
 }
 
-bool notify_is_removed_pager(const struct notify *n UNUSED, const char *channel UNUSED)
-{
-	return false;
-}
-
 uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSED)
 {
 	return 0;

@@ -761,6 +761,7 @@ static void runs_that_crashed_leave_room(void **state)
 	struct postgres_store *s = store_of(state);
 	char why[WHY_SIZE] = "";
 	assert_int_equal(pg_run(&s->opener,
+				 "SET quorate.reads = 1000;"
 				 "INSERT INTO run SELECT gen_random_uuid(), i, 7, 'x:1', '' FROM "
 				 "generate_series(1, 16) AS i",
 				 why),
