@@ -80,7 +80,7 @@ class Job(Outages):
         super().__init__(name, monitor, receiver)
         self.path = "/beat/" + api.must("GET", f"/api/v1/monitors/{monitor}/heartbeat")["address"].partition("/beat/")[2]
         self.periodic, self.client = periodic, Client(lab, stage, 3 if periodic else PATIENT_S)
-        self.period_s = EVERY_S + GRACE_S if periodic else 0  # a report that was due while no coordinator ran is forgiven
+        self.period_s = EVERY_S + GRACE_S if periodic else 0  # a report that was due while no coordinator ran gets more time
         self.rest_s = self.rest_s if periodic else 0
         self.recover()
 

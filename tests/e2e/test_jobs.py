@@ -153,7 +153,7 @@ def test_job_with_sign_on(lab: Lab) -> None:
 
 @needs(seconds=90)
 def test_job_is_missing(lab: Lab) -> None:
-    """A job that does not report, or does not end, raises an alert; not during maintenance or a pause, and not because the coordinator was away."""
+    """A job that does not report, or does not end, raises an alert; not during maintenance or a pause. A report that was due while the coordinator was away is excused."""
     c = start(lab)
     queue, backup = add(lab, c, "queue", "2s", grace="2s"), add(lab, c, "copy", "1d", run_time="3s")
     curl(queue)
@@ -170,8 +170,9 @@ def test_job_is_missing(lab: Lab) -> None:
     c.stop()
     wait_for(lambda: time.monotonic() - began > 18, "the report to be overdue", 25)
     c.start()
-    stays(lambda: c.api.must("GET", f"{V1}/monitors/nightly/heartbeat")["state"] == "up", "no report is missed that could not arrive", 7)
-    wait_for(lambda: c.api.must("GET", f"{V1}/monitors/nightly/heartbeat")["state"] == "missing", "the next report is missed", 20)
+    [excused] = wait_for(lambda: c.alerts(kind="down", state="open"), "the alert of the report that could not arrive", 15)
+    check(excused["reason"].get("unconfirmed"), f"it only informs: {excused['reason']}")
+    wait_for(lambda: not c.alerts(kind="down", state="open")[0]["reason"].get("unconfirmed"), "the next report to be missed", 30)
 
 
 @needs(seconds=40)
