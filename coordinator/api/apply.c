@@ -10,7 +10,6 @@
 
 #include "coordinator/api/objects.h"
 #include "coordinator/api/omissions.h"
-#include "coordinator/api/status_pages.h"
 #include "coordinator/api/warnings/apply_review.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
@@ -298,23 +297,8 @@ static void show_one(struct apply *a)
 	free(text);
 }
 
-/* The registry does not know the subscribers of a page. */
-static void warn_of_removed_pages(struct apply *a)
-{
-	json_t *result;
-	size_t i;
-
-	json_array_foreach (apply_results(a->objects), i, result)
-		if (text_same(member_text(result, "type"), "status_page") &&
-			text_same(member_text(result, "kind"), plan_kind_names[PLAN_REMOVE]))
-			status_page_warn_of_removal(
-				a->r->coordinator, member_text(result, "name"), result);
-}
-
 static void end_answer(struct apply *a)
 {
-	if (a->objects)
-		warn_of_removed_pages(a);
 	char *objects =
 		a->objects ? dump_json(apply_results(a->objects), JSON_COMPACT) : mem_strdup("[]");
 	char *mutes = a->mutes ? dump_json(a->mutes, JSON_COMPACT) : NULL;

@@ -105,23 +105,6 @@ static void handle_status_page_put(struct api_request *r)
 	json_decref(in);
 }
 
-void status_page_warn_of_removal(struct coordinator *c, const char *name, json_t *result)
-{
-	char text[320];
-
-	OBJECTS_FOREACH (c->registry, &status_page_type, const struct status_page, page) {
-		if (!text_same(page->name, name))
-			continue;
-		json_t *subscribers = subscribers_list(c->statuspages, page);
-		tr_format(text, sizeof(text),
-			"its incidents (%zu) and subscribers (%zu) are removed with it, and an export does not contain them",
-			page->notices.n, json_array_size(subscribers));
-		if (page->notices.n + json_array_size(subscribers) > 0)
-			json_add_warning(result, "prune", json_string(text));
-		json_decref(subscribers);
-	}
-}
-
 static void handle_status_page_move(struct api_request *r)
 {
 	const struct status_page *page = object_of_path(r);

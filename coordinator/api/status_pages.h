@@ -7,10 +7,6 @@
 
 extern const struct object_view status_page_view;
 
-/* Adds to RESULT, an item of a plan, what the removal of the page NAME deletes besides its
- * settings. */
-void status_page_warn_of_removal(struct coordinator *c, const char *name, json_t *result);
-
 /* The unresolved notices of the pages that the caller may see; a new reference. */
 json_t *status_notices_open(struct api_request *r);
 

@@ -772,8 +772,6 @@ const struct translation catalog_ja[] = {
 		"このお知らせの更新が合計 %d バイトを超えます。更新を短くするか、解決してから新しく投稿してください"},
 	{"the updates of the page would have more than %d bytes; remove an old notice first",
 		"このページの更新が合計 %d バイトを超えます。先に古いお知らせを削除してください"},
-	{"its incidents (%zu) and subscribers (%zu) are removed with it, and an export does not contain them",
-		"インシデント（%zu 件）と購読者（%zu 人）もともに削除されます。これらはエクスポートに含まれません"},
 	{"the page has no component '%.80s'; accepted: %s", "このページにコンポーネント '%.80s' はありません。指定できる値: %s"},
 	{"another unresolved notice has the title '%s'", "タイトルが '%s' の未解決のお知らせがすでにあります"},
 	{"either a title or the id of a notice is required", "タイトルかお知らせの ID のどちらか一方を指定してください"},

@@ -67,7 +67,7 @@ def test_status_incidents(lab: Lab) -> None:
 
 @needs(seconds=5)
 def test_status_incident_commands(lab: Lab) -> None:
-    """The commands say what they did to which incident, a long history does not block changes, and a prune counts what it deletes."""
+    """The commands say what they did to which incident, a long history does not block changes, and a prune counts what it would delete."""
     c = lab.coordinator().start()
 
     def run(status: int, message: str, *words: str) -> None:
@@ -92,7 +92,7 @@ def test_status_incident_commands(lab: Lab) -> None:
     run(1, "2 notices have the title", "status-page", "edit-notice", "acme", title, "--text", "g")
     equal([[t["text"] for t in n["texts"]] for n in c.api.must("GET", f"{V1}/status-pages/acme")["notices"][30:]], [["a", "b", "e"], ["d"], ["f"]], "the updates")
     for options in (("--dry-run",), ()):
-        run(0, "its incidents (33) and subscribers (0) are removed", *apply("acme2"), "--prune", *options)
+        run(1, "its incidents (33) and subscribers (0) would be deleted", *apply("acme2"), "--prune", *options)
 
     def outage(day: int) -> dict[str, object]:
         return {"title": "Outage", "updates": [{"at": f"2020-01-0{day}T00:00:00Z", "text": "Over.", "stage": "resolved"}]}
