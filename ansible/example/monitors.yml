@@ -4,7 +4,6 @@ monitors:
   - name: example
     http: https://example.com/
     expect:
-      follow: true
       body_contains: Example Domain
       certificate_days: {warning: 21, critical: 7}
   - name: no telnet

@@ -11,6 +11,7 @@
 #define QUORATE_CLI_CLIENT_H
 
 #include "cli/client/sse.h"
+#include "proto/base/version.h"
 #include "quorate/attr.h"
 
 #include <jansson.h>
@@ -21,6 +22,8 @@
 #include <stdio.h>
 
 #define ANSWER_MAX_BYTES (64u << 20)
+/* The query of a request that creates objects. A coordinator with older defaults rejects it. */
+#define CURRENT_DEFAULTS "?defaults=" DEFAULTS_RELEASE
 
 struct args;
 struct client;

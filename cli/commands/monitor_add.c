@@ -6,7 +6,6 @@
 #include "cli/commands/job_script.h"
 #include "cli/commands/list_file.h"
 #include "cli/commands/monitor_flags.h"
-#include "cli/commands/typed_target.h"
 #include "coordinator/lists/list.h"
 #include "proto/base/member.h"
 #include "proto/base/plural.h"
@@ -92,8 +91,9 @@ static int post(struct cli *cli, const json_t *monitor, struct files *files, jso
 {
 	struct client *client = cli_client(cli);
 	json_t *answer = NULL;
-	int status =
-		client ? client_request(client, "POST", "/api/v1/monitors", monitor, &answer) : -1;
+	int status = client ? client_request(client, "POST", "/api/v1/monitors" CURRENT_DEFAULTS,
+				      monitor, &answer)
+			    : -1;
 	bool done = status >= 200 && status <= 299;
 
 	if (done)
@@ -158,23 +158,6 @@ static int add_file(struct cli *cli, const struct args *args, json_t *options, j
 	return status;
 }
 
-/* Completes those of MONITORS that are HTTP checks of typed targets. Full URLs on the command line have the short form. */
-static int complete_typed(struct cli *cli, json_t *monitors)
-{
-	const char *option = args_value(cli->args, "http");
-	json_t *typed = json_array(), *monitor;
-	size_t i;
-
-	json_array_foreach (monitors, i, monitor)
-		if (option ? !url_has_scheme(option)
-			   : text_same(member_text(monitor, "type"), "http"))
-			json_array_append(typed, monitor);
-	int status = json_array_size(typed) > 0 ? typed_target_complete(cli, typed) : CLI_OK;
-
-	json_decref(typed);
-	return status;
-}
-
 /* NAME is the operand, or NULL. */
 static int add(struct cli *cli, const struct args *args, const char *name, json_t *monitor,
 	json_t *created)
@@ -195,11 +178,7 @@ static int add(struct cli *cli, const struct args *args, const char *name, json_
 		json_object_set_new(monitor, "name", json_string(monitor_flags_target(monitor)));
 	if (monitor_flags_check(cli, args, monitor) == -1)
 		return CLI_USAGE;
-	json_t *one = json_pack("[O]", monitor);
-	int status = complete_typed(cli, one);
-
-	json_decref(one);
-	return status == CLI_OK ? post(cli, monitor, NULL, created) : status;
+	return post(cli, monitor, NULL, created);
 }
 
 static bool has_only_urls(const struct args *args)
@@ -220,7 +199,7 @@ static bool describes_one(const struct args *args, const json_t *options)
 /* The monitor with OPTIONS that the operand WORD describes. Otherwise NULL, and WHY is empty if WORD can be a name. */
 static json_t *monitor_of_operand(const char *word, json_t *options, char why[MESSAGE_SIZE])
 {
-	/* A full URL means what it meant in earlier releases: it is the name too, and redirects are not followed. */
+	/* A full URL is the name too, which scripts rely on. */
 	json_t *monitor = url_is_http(word) ? json_pack("{s:s, s:s}", "name", word, "http", word)
 					    : list_read_target(word, why);
 	bool is_ipv6 = strchr(word, ':') != strrchr(word, ':');
@@ -328,24 +307,12 @@ static int add_several(struct cli *cli, json_t *monitors, json_t *created)
 			return cli_usage(cli,
 				"target %zu is not valid with these options, so no monitor was created",
 				i + 1);
-	if (!cli_client(cli) || complete_typed(cli, monitors) != CLI_OK ||
-		exceeds_quota(cli, monitors))
+	if (!cli_client(cli) || exceeds_quota(cli, monitors))
 		return CLI_FAILED;
 	json_array_foreach (monitors, i, monitor)
 		if (post(cli, monitor, NULL, created) != CLI_OK)
 			status = CLI_FAILED;
 	return status;
-}
-
-static bool has_column(const struct list_file *list, const char *field)
-{
-	const json_t *column;
-	size_t i;
-
-	json_array_foreach (value_at(list->parsed, "columns"), i, column)
-		if (text_same(member_text(column, "field"), field))
-			return true;
-	return false;
 }
 
 /* The monitor of ITEM with OPTIONS, or NULL after printing what is wrong with that line of LIST. */
@@ -354,13 +321,6 @@ static json_t *monitor_of_row(
 {
 	json_t *monitor = json_deep_copy(value_at(item, "monitor"));
 
-	/* These defaults depend on the options too, and older coordinators set fewer, so complete_typed() sets them again. */
-	if (!has_column(list, "expect.follow"))
-		json_object_del(json_object_get(monitor, "expect"), "follow");
-	if (!has_column(list, "expect.allow_downgrade"))
-		json_object_del(json_object_get(monitor, "expect"), "allow_downgrade");
-	if (!has_column(list, "request.compression"))
-		json_object_del(json_object_get(monitor, "request"), "compression");
 	change_merge(monitor, options);
 	if (monitor_flags_check(cli, cli->args, monitor) == 0)
 		return monitor;
@@ -385,7 +345,7 @@ static int add_rows(struct cli *cli, const struct list_file *list, json_t *optio
 	else if (json_array_size(items) == 0)
 		status = cli_usage(
 			cli, "%s has no rows; accepted: a URL or host in each line", list->name);
-	else if (complete_typed(cli, monitors) != CLI_OK || exceeds_quota(cli, monitors))
+	else if (exceeds_quota(cli, monitors))
 		status = CLI_FAILED;
 	else
 		json_array_foreach (items, i, item) {
@@ -470,8 +430,7 @@ static int command_monitor_add(struct cli *cli, const struct args *args)
 const struct command monitor_add_commands[] = {
 	{"monitor", "add", "NAME|TARGET...", 0, ARGS_MAX, .options = monitor_add_options, .print_options = monitor_flags_print_help,
 		.run = command_monitor_add, .summary = "Create a monitor, or one for each target or row of a list",
-		.details = "  quorate monitor add example.com mail.example.com:25 192.0.2.1\n"
-			"  quorate monitor add https://example.com/ https://shop.example.com/\n"
+		.details = "  quorate monitor add example.com https://shop.example.com/cart mail.example.com:25 192.0.2.1\n"
 			"  quorate monitor add 'shop front' --http https://shop.example.com/ --interval 30s --contains 'Add to cart'\n"
 			"  quorate monitor add database --tcp db.example.com:5432 --closed\n"
 			"  quorate monitor add 'mail certificate' --tls mail.example.com:587 --starttls smtp\n"

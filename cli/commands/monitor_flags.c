@@ -7,7 +7,6 @@
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
-#include "proto/monitor/follow.h"
 #include "proto/monitor/monitor.h"
 #include "proto/options/monitor_options.h"
 
@@ -49,7 +48,6 @@ static const struct cli_option own_options[] = {
 		"http: a header with the value of a secret; may be repeated"},
 	{"body-secret", 0, "SECRET", "http: the body is the value of a secret"},
 	{"use-tls", 0, NULL, "tcp, grpc: connect with TLS (request.tls)"},
-	{"no-cookies", 0, NULL, "http, redirect: keep no cookies, even with --follow"},
 	{"insecure", 0, NULL, "the same as --no-verify"},
 	{"contains", 0, "TEXT", "the same as --body-contains; may be repeated"},
 	{"slow-warning", 0, "TIME", "the same as --response-time-warning"},
@@ -149,7 +147,6 @@ static const struct {
 	{"header-secret", "request.headers", PAIR_SECRET},
 	{"body-secret", "request.body", SECRET},
 	{"use-tls", "request.tls", IS_TRUE},
-	{"no-cookies", "request.cookies", IS_FALSE},
 	{"insecure", "request.verify", IS_FALSE},
 	{"contains", "expect.body_contains", LIST},
 	{"slow-warning", "expect.response_time.warning", TEXT},
@@ -352,8 +349,6 @@ int monitor_flags_check(struct cli *cli, const struct args *args, const json_t *
 	int failed = monitor_decode(in, SCHEMA_STRICT, "", &m, &problems);
 	const char *previous_path = "";
 
-	if (failed && follow_would_make_valid(in))
-		failed = 0;
 	for (size_t i = 0; failed && i < problems.n; i++) {
 		const char *path = problems.item[i].path;
 		if (strcmp(path, "target") == 0 && member_text(in, "type") &&

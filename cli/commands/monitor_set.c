@@ -22,8 +22,10 @@ static const char *preserve_cookie_setting(json_t *monitor, bool followed, bool 
 {
 	if (!follow_is_on(monitor) || follow_keeps_cookies(monitor) == had_cookies)
 		return NULL;
-	if (!followed)
-		return "Cookies are now kept between redirects; --no-cookies turns them off.";
+	if (!followed) /* without the option, the organization's defaults may decide */
+		return value_at(monitor, "expect.follow")
+			       ? "Cookies are now kept between redirects; --no-cookies turns them off."
+			       : NULL;
 	json_object_set_new(member_or_add(monitor, "request", json_object), "cookies",
 		json_boolean(had_cookies));
 	return had_cookies ? "Cookies stay on; --no-cookies turns them off."

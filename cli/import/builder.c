@@ -490,6 +490,14 @@ static void add_companions(struct import *im, json_t *companions)
 	json_decref(companions);
 }
 
+/* The importer has stated it if the other system expects a greeting, follows redirects or asks for
+ * compression. */
+static void keep_defaults_off(struct import *im)
+{
+	if (import_get(im, "tcp") || import_get(im, "http"))
+		target_defaults_turn_off(im->monitor);
+}
+
 void import_end(struct import *im)
 {
 	bool paused = json_is_false(import_get(im, "enabled"));
@@ -508,10 +516,9 @@ void import_end(struct import *im)
 		import_finalize_redirects(im);
 		import_finalize_client(im);
 		import_finalize_credential_hosts(im);
+		keep_defaults_off(im);
 		satisfy_schema(im);
-		/* Unless they are told to, the other systems expect no greeting at any port. */
-		if (import_get(im, "tcp"))
-			target_defaults_turn_off(im->monitor);
+		keep_defaults_off(im); /* a removed option may have held a default off */
 	}
 	if (im->refused)
 		report_skipped(im);

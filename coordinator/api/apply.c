@@ -696,8 +696,8 @@ static void handle_export(struct api_request *r)
 
 static const struct route routes[] = {
 	{"POST", API_V1 "/apply", "applyMonitors", ROLE_EDITOR, handle_apply,
-		.by_organization = true, .takes = "apply", .body_max_bytes = API_BODY_MAX_BYTES,
-		.gives = "applied", .statuses = "409 422 503",
+		.by_organization = true, .query = "defaults", .takes = "apply",
+		.body_max_bytes = API_BODY_MAX_BYTES, .gives = "applied", .statuses = "409 422 503",
 		.summary =
 			"Creates, updates and prunes monitors and other objects in one transaction."},
 	{"GET", API_V1 "/export", "exportObjects", ROLE_VIEWER, handle_export,

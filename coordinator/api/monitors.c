@@ -260,7 +260,7 @@ static void note_derived(const struct monitor *old, const struct monitor *now, j
 	const char *path;
 
 	json_object_foreach (changed, path, value) {
-		char *text = json_text(json_incref(value), 0);
+		char *text = json_text(json_incref(value), JSON_ENCODE_ANY);
 
 		problems_add(&warnings, path,
 			"its default depends on what you have edited, so it is now %s", text);
@@ -521,7 +521,7 @@ static const struct route routes[] = {
 		.query = "name service state limit cursor effective organization label source", .gives = "[monitor]",
 		.summary = "Monitors with their state, in order of creation."},
 	{"POST", API_V1 "/monitors", "createMonitor", ROLE_EDITOR, handle_monitors_create, .by_organization = true,
-		.takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .status = 201,
+		.query = "defaults", .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .status = 201,
 		.statuses = "409 422 503", .summary = "Registers a monitor."},
 	{"GET", API_V1 "/monitors/{monitor}", "getMonitor", ROLE_VIEWER, handle_monitor_get, .by_organization = true,
 		.query = "effective", .gives = "monitor", .statuses = "409", .summary = "One monitor, by id, external_id or name."},

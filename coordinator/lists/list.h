@@ -56,12 +56,5 @@ json_t *list_parse(const char *text, const struct list_name_rules *rules);
  * resemble a target.
  */
 json_t *list_read_target(const char *text, char why[MESSAGE_SIZE]);
-/*
- * Lets a new http MONITOR see its page as a visitor does: it asks for compression, and follows
- * redirects, also through plain HTTP. Call it after all options are set, because they take
- * precedence. For compression and plain HTTP, so do the DEFAULTS of its organization, which may be
- * NULL.
- */
-void list_add_visitor_options(json_t *monitor, const json_t *defaults);
 
 #endif

@@ -12,7 +12,6 @@
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/base/utf8.h"
-#include "proto/monitor/follow.h"
 #include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
@@ -322,55 +321,4 @@ json_t *list_read_target(const char *text, char why[MESSAGE_SIZE])
 		monitor = target_read(f, text, "", "", why);
 	forms_free(f);
 	return monitor;
-}
-
-/* An invalid STATUS has no redirect; the decoder reports it later. */
-static bool has_redirect(json_t *status)
-{
-	json_t *sample = json_pack("{s:s, s:s, s:{s:O}}", "name", "x", "http",
-		"https://example.com/", "expect", "status", status);
-	struct problems ignored = {0};
-	struct monitor m;
-	bool is_valid = monitor_decode(sample, SCHEMA_STRICT, "", &m, &ignored) == 0, found = false;
-
-	for (int code = 300; is_valid && code <= 399; code++)
-		found = found || status_set_has(&m.expect->status, code);
-	monitor_clear(&m);
-	json_decref(sample);
-	return found;
-}
-
-/* A part of a compressed body cannot be decompressed, so browsers request ranges without
- * compression. */
-static bool decides_compression(const json_t *options)
-{
-	const char *name;
-	json_t *value;
-
-	json_object_foreach (value_at(options, "request.headers"), name, value)
-		if (strcasecmp(name, "Accept-Encoding") == 0 || strcasecmp(name, "Range") == 0)
-			return true;
-	/* Compression changes headers of the response, such as Content-Length and ETag. */
-	return value_at(options, "request.compression") || value_at(options, "expect.headers");
-}
-
-static void turn_on(json_t *monitor, const char *part, const char *name)
-{
-	json_object_set_new(member_or_add(monitor, part, json_object), name, json_true());
-}
-
-void list_add_visitor_options(json_t *monitor, const json_t *defaults)
-{
-	json_t *status = value_at(monitor, "expect.status");
-
-	if (check_kind_find(member_text_or_empty(monitor, "type")) != CHECK_HTTP &&
-		!member_text(monitor, "http"))
-		return;
-	if (!value_at(monitor, "expect.follow") && !(status && has_redirect(status)))
-		turn_on(monitor, "expect", "follow");
-	if (follow_is_on(monitor) && !value_at(monitor, "expect.allow_downgrade") &&
-		!value_at(defaults, "expect.allow_downgrade"))
-		turn_on(monitor, "expect", "allow_downgrade");
-	if (!decides_compression(monitor) && !decides_compression(defaults))
-		turn_on(monitor, "request", "compression");
 }

@@ -18,7 +18,7 @@ ${fence}sh
 wget $files/quorate{,-coordinator,-probe}_${version}_\$(dpkg --print-architecture).deb
 sudo apt install -o APT::Update=true ./quorate*_${version}_*.deb
 sudo quorate setup
-sudo quorate monitor add --follow https://example.com/
+sudo quorate monitor add https://example.com/
 $fence
 
 \`setup\` prints a login link for the dashboard. The [quick start]($docs/quickstart.md) adds notifications and more regions.
@@ -31,7 +31,7 @@ ${fence}sh
 curl -fsSL $files/quorate-$version-compose.tar.gz | tar -xzkp
 cd quorate-compose
 docker compose up --detach
-docker compose exec coordinator quorate monitor add shop --http https://example.com/ --follow
+docker compose exec coordinator quorate monitor add shop --http https://example.com/
 docker compose exec coordinator quorate dashboard     # prints a login link
 $fence
 

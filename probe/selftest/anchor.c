@@ -3,6 +3,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "proto/monitor/target_defaults.h"
 
 #include <string.h>
 
@@ -37,6 +38,7 @@ static int make_monitor(const struct anchor *a, int64_t every_ms, const char *pa
 		json_object_set_new(request, "proxy", json_string(a->proxy));
 	json_t *m = json_pack("{s:s, s:s, s:o}", "name", "anchor", check_kind_names[kind],
 		anchor_target(a), "request", request);
+	target_defaults_turn_off(m); /* any response proves that the network works */
 	int status = monitor_decode(m, SCHEMA_STRICT, path, out, problems);
 	json_decref(m);
 	if (status == 0) {

@@ -10,12 +10,36 @@
 #include "quorate/duration.h"
 
 #include <string.h>
+#include <strings.h>
 
 bool monitor_is_given(const json_t *object, const char *name)
 {
 	const json_t *value = json_object_get(object, name);
 
 	return value != NULL && !json_is_null(value);
+}
+
+bool monitor_states_header(const json_t *monitor, const char *wanted)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach (
+		json_object_get(json_object_get(monitor, "request"), "headers"), name, value)
+		if (strcasecmp(name, wanted) == 0 && !json_is_null(value))
+			return true;
+	return false;
+}
+
+const json_t *monitor_header_rule(const json_t *monitor, const char *wanted)
+{
+	const json_t *rule;
+	size_t i;
+
+	json_array_foreach (json_object_get(json_object_get(monitor, "expect"), "headers"), i, rule)
+		if (strcasecmp(member_text_or_empty(rule, "name"), wanted) == 0)
+			return rule;
+	return NULL;
 }
 
 json_t *monitor_own_object(json_t *monitor, const char *name)

@@ -4,7 +4,6 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
-#include "proto/monitor/follow.h"
 #include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
@@ -293,9 +292,7 @@ static bool may_be_valid_with_defaults(const json_t *monitor)
 	bool valid;
 
 	drop_nulls(copy);
-	valid = monitor_decode(copy, SCHEMA_STRICT, "", &m, &ignored) == 0 ||
-		(!json_is_null(value_at(monitor, "expect.follow")) &&
-			follow_would_make_valid(copy));
+	valid = monitor_decode(copy, SCHEMA_STRICT, "", &m, &ignored) == 0;
 	monitor_clear(&m);
 	json_decref(copy);
 	return valid;

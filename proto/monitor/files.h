@@ -37,7 +37,7 @@ void files_set_organizations(struct files *f);
 /* Decodes every monitor as the coordinator will, and looks for names used twice. */
 void files_check(struct files *f);
 /* Like files_check(), but leaves to the coordinator what the organization's defaults may make
- * valid: a null, or an option that needs expect.follow. */
+ * valid: a null. */
 void files_check_for_apply(struct files *f);
 
 /* Returns all monitors as they are sent: with their defaults, in the order of the files.

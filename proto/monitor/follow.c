@@ -7,6 +7,8 @@
  */
 #include "proto/monitor/follow.h"
 
+#include "proto/base/member.h"
+#include "proto/base/text.h"
 #include "proto/monitor/monitor_internal.h"
 
 #include <strings.h>
@@ -19,19 +21,66 @@ static const json_t *option_of(const json_t *monitor, const char *part, const ch
 /* A monitor that states its cookies sends only those, unless it asks for the site's too. */
 static bool has_cookie_header(const json_t *monitor)
 {
-	const char *name;
-	json_t *value;
+	return monitor_states_header(monitor, "Cookie");
+}
 
-	json_object_foreach (
-		json_object_get(json_object_get(monitor, "request"), "headers"), name, value)
-		if (strcasecmp(name, "Cookie") == 0 && !json_is_null(value))
-			return true;
-	return false;
+struct accepted {
+	bool redirect; /* a status that is followed */
+	bool other;    /* one outside of 3xx */
+};
+
+/* An invalid status accepts no redirect; the decoder reports it later. */
+static struct accepted accepted_by(const json_t *monitor)
+{
+	static const int followed[] = {301, 302, 303, 307, 308};
+	const json_t *status = option_of(monitor, "expect", "status");
+	struct accepted found = {0};
+	struct status_set set = {0};
+	const char *why;
+
+	if (status != NULL && status_custom.decode(status, &set, &why) == 0) {
+		for (size_t i = 0; i < ARRAY_LEN(followed); i++)
+			found.redirect |= status_set_has(&set, followed[i]);
+		for (int code = STATUS_MIN; found.redirect && !found.other && code <= STATUS_MAX;
+			code++)
+			found.other = code / 100 != 3 && status_set_has(&set, code);
+	}
+	status_custom.clear(&set);
+	return found;
+}
+
+static bool expects_location(const json_t *monitor)
+{
+	const json_t *rule = monitor_header_rule(monitor, "Location");
+
+	return rule != NULL && !json_is_true(json_object_get(rule, "absent"));
+}
+
+bool follow_by_default(const json_t *monitor)
+{
+	return !expects_location(monitor) && !accepted_by(monitor).redirect;
+}
+
+bool follow_can_succeed(const json_t *monitor)
+{
+	const struct accepted accepted = accepted_by(monitor);
+
+	return !expects_location(monitor) && (!accepted.redirect || accepted.other);
+}
+
+/* expect.follow, or its default. */
+static const json_t *follow_of(const json_t *monitor)
+{
+	if (monitor_is_given(json_object_get(monitor, "expect"), "follow"))
+		return option_of(monitor, "expect", "follow");
+	return json_boolean((text_same(member_text(monitor, "type"), "http") ||
+				    member_text(monitor, "http") != NULL) &&
+			    follow_by_default(monitor));
 }
 
 bool follow_is_on(const json_t *monitor)
 {
-	const json_t *follow = option_of(monitor, "expect", "follow");
+	const json_t *follow = follow_of(monitor);
 
 	return json_is_true(follow) || json_integer_value(follow) > 0;
 }
@@ -40,22 +89,7 @@ bool follow_keeps_cookies(const json_t *monitor)
 {
 	if (monitor_is_given(json_object_get(monitor, "request"), "cookies"))
 		return json_is_true(option_of(monitor, "request", "cookies"));
-	return json_is_true(option_of(monitor, "expect", "follow")) && !has_cookie_header(monitor);
-}
-
-bool follow_would_make_valid(const json_t *monitor)
-{
-	if (option_of(monitor, "expect", "follow") != NULL || !json_is_object(monitor))
-		return false;
-	json_t *copy = json_deep_copy(monitor);
-	struct problems ignored = {0};
-	struct monitor m;
-
-	json_object_set_new(monitor_own_object(copy, "expect"), "follow", json_true());
-	bool valid = monitor_decode(copy, SCHEMA_STRICT, "", &m, &ignored) == 0;
-	monitor_clear(&m);
-	json_decref(copy);
-	return valid;
+	return json_is_true(follow_of(monitor)) && !has_cookie_header(monitor);
 }
 
 static void fill_in_steps(json_t *monitor)

@@ -6,12 +6,14 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-/* Whether the http monitor MONITOR follows redirects. */
+/* Whether an http MONITOR follows redirects if it omits expect.follow. It does, unless it checks
+ * the redirect itself. */
+bool follow_by_default(const json_t *monitor);
+/* Whether the page behind a redirect can meet what MONITOR expects. */
+bool follow_can_succeed(const json_t *monitor);
+/* Whether MONITOR is an http monitor that follows redirects, explicitly or by default. */
 bool follow_is_on(const json_t *monitor);
 /* Whether MONITOR keeps cookies, explicitly or by default. */
 bool follow_keeps_cookies(const json_t *monitor);
-/* Whether MONITOR omits expect.follow, and is valid with it. Only the coordinator knows whether the
- * organization's defaults set it. */
-bool follow_would_make_valid(const json_t *monitor);
 
 #endif

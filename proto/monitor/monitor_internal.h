@@ -122,6 +122,10 @@ void follow_abridge(json_t *monitor, const struct monitor *m);
 /* Adds the defaults that depend on other fields. The decoder reports what is wrong in those. */
 void monitor_add_defaults(json_t *monitor);
 bool monitor_is_given(const json_t *object, const char *name);
+/* Whether MONITOR, as people write it, has the request header WANTED. */
+bool monitor_states_header(const json_t *monitor, const char *wanted);
+/* Its first item of expect.headers about the header WANTED, or NULL. */
+const json_t *monitor_header_rule(const json_t *monitor, const char *wanted);
 /* The object NAME inside of MONITOR, as a copy that may be changed; NULL: there is something else.
  */
 json_t *monitor_own_object(json_t *monitor, const char *name);

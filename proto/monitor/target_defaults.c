@@ -6,6 +6,7 @@
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/monitor/domain.h"
+#include "proto/monitor/follow.h"
 #include "proto/monitor/login_services.h"
 #include "proto/monitor/monitor_internal.h"
 
@@ -36,23 +37,76 @@ static json_t *greeting(const json_t *monitor, const char *target)
 	return json_pack("[{ss}]", "expect_regex", DEFAULT_GREETING_REGEX);
 }
 
+static json_t *follow(const json_t *monitor, const char *target UNUSED)
+{
+	return follow_by_default(monitor) ? json_true() : NULL;
+}
+
+/* Browsers follow a redirect through plain HTTP, so it is no outage. */
+static json_t *allow_downgrade(const json_t *monitor, const char *target UNUSED)
+{
+	return follow_is_on(monitor) ? json_true() : NULL;
+}
+
+/* A part of a compressed body cannot be decompressed, so browsers request ranges without
+ * compression. */
+static bool decides_coding(const json_t *monitor)
+{
+	return monitor_states_header(monitor, "Accept-Encoding") ||
+	       monitor_states_header(monitor, "Range");
+}
+
+/* Compression changes headers of the response. */
+static json_t *compression(const json_t *monitor, const char *target UNUSED)
+{
+	bool expects_headers = monitor_is_given(json_object_get(monitor, "expect"), "headers");
+
+	return decides_coding(monitor) || expects_headers ? NULL : json_true();
+}
+
+static bool compression_can_succeed(const json_t *monitor)
+{
+	const json_t *coding = monitor_header_rule(monitor, "Content-Encoding");
+
+	if (decides_coding(monitor))
+		return false;
+	if (coding != NULL)
+		return !json_is_true(json_object_get(coding, "absent"));
+	return !monitor_header_rule(monitor, "Content-Length") &&
+	       !monitor_header_rule(monitor, "ETag") &&
+	       !monitor_header_rule(monitor, "Accept-Ranges");
+}
+
+/* A row may depend on those above it. */
 static const struct target_default {
 	enum check_kind kind;
 	const char *group, *name;
 	/* Returns a new reference; NULL: the option stays unset. */
 	json_t *(*derive)(const json_t *monitor, const char *target);
 	json_t *(*off)(void);
+	/* Whether an edit keeps the value although it is no longer the default. It may have been
+	 * stated, and the store does not record that. NULL: never. */
+	bool (*stays)(const json_t *edited);
 } rows[] = {
-	{CHECK_REGISTRATION, "expect", "registration_days", registration_days, json_object},
-	{CHECK_TCP, "request", "dialogue", greeting, json_array},
+	{CHECK_REGISTRATION, "expect", "registration_days", registration_days, json_object, NULL},
+	{CHECK_TCP, "request", "dialogue", greeting, json_array, NULL},
+	{CHECK_HTTP, "expect", "follow", follow, json_false, follow_can_succeed},
+	{CHECK_HTTP, "expect", "allow_downgrade", allow_downgrade, json_false, NULL},
+	{CHECK_HTTP, "request", "compression", compression, json_false, compression_can_succeed},
 };
 
-/* MONITOR may have the short form. */
-static json_t *default_of(const struct target_default *row, const json_t *monitor)
+/* MONITOR may have the short form. NULL: it has another type than ROW. */
+static const char *target_of(const struct target_default *row, const json_t *monitor)
 {
 	const char *type = check_kind_names[row->kind];
-	const char *target = member_text(
+
+	return member_text(
 		monitor, text_same(member_text(monitor, "type"), type) ? "target" : type);
+}
+
+static json_t *default_of(const struct target_default *row, const json_t *monitor)
+{
+	const char *target = target_of(row, monitor);
 
 	return target ? row->derive(monitor, target) : NULL;
 }
@@ -66,7 +120,9 @@ static json_t *value_of(const struct target_default *row, const json_t *monitor)
 static bool is_default(const struct target_default *row, const json_t *monitor, const json_t *value)
 {
 	json_t *derived = default_of(row, monitor);
-	bool same = derived == value || json_equal(derived, value);
+	/* Without cookies, "follow: true" is read back as a number. */
+	bool same = derived == value || json_equal(derived, value) ||
+		    (json_is_true(derived) && json_integer_value(value) == HOPS_MAX);
 
 	json_decref(derived);
 	return same;
@@ -95,6 +151,20 @@ void target_defaults_turn_off(json_t *monitor)
 	fill_in(monitor, true);
 }
 
+/* A read states the value that turns a default off, which another type would reject. */
+static bool is_outdated(const struct target_default *row, const json_t *before,
+	const json_t *edited, const json_t *value)
+{
+	json_t *off = row->off();
+	bool is_off = json_equal(value, off);
+
+	json_decref(off);
+	if (!target_of(row, edited))
+		return is_off || is_default(row, before, value);
+	return is_default(row, before, value) && !is_default(row, edited, value) &&
+	       !(row->stays && row->stays(edited));
+}
+
 void target_defaults_drop_outdated(json_t *edited, const struct monitor *stored)
 {
 	json_t *before = monitor_encode(stored, 0);
@@ -102,8 +172,8 @@ void target_defaults_drop_outdated(json_t *edited, const struct monitor *stored)
 	for (const struct target_default *row = rows; row < rows + ARRAY_LEN(rows); row++) {
 		const json_t *value = value_of(row, edited);
 
-		if (json_equal(value, value_of(row, before)) && is_default(row, before, value) &&
-			!is_default(row, edited, value))
+		if (stored->type == row->kind && json_equal(value, value_of(row, before)) &&
+			is_outdated(row, before, edited, value))
 			json_object_del(monitor_own_object(edited, row->group), row->name);
 	}
 	json_decref(before);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The defaults of a monitor that depend on its target. They are stored like given values, and every
- * read states them, so an edit sends them back and has to derive them again.
+ * The defaults of a monitor that depend on its target or other options. They are stored like given
+ * values, and every read states them, so an edit sends them back and has to derive them again.
  */
 #ifndef QUORATE_PROTO_TARGET_DEFAULTS_H
 #define QUORATE_PROTO_TARGET_DEFAULTS_H

@@ -18,6 +18,7 @@ struct row {
 	const struct field *field;
 	uint32_t variants; /* the check types that have the option; 0: all */
 	char *path, *name, *value, *help;
+	bool turns_off; /* it sets the field to false */
 };
 
 struct monitor_options {
@@ -33,6 +34,16 @@ static const struct {
 	{"expect.port", "expect"},
 	{"expect.body_contains", "body-contains"},
 	{"expect.body_not_contains", "body-not-contains"},
+};
+
+/* Fields that are on by default for some monitors, and so have an option "no-NAME" too. */
+static const struct {
+	const char *path, *help;
+} negated[] = {
+	{"request.compression", "http: request no compressed body"},
+	{"request.cookies", "http, redirect: keep no cookies between redirects"},
+	{"expect.follow", "http: follow no redirects; a redirect is then up"},
+	{"expect.allow_downgrade", "http: a redirect from https to http is down"},
 };
 
 /* ---- from fields to options */
@@ -206,7 +217,7 @@ static char *make_help(const struct field *f, const struct field *parent, uint32
 			kinds[n++] = check_kind_names[kind];
 	char *of = join_words(kinds, ", "), *words = doc_as_clause(f->doc),
 	     *whole = parent ? doc_as_clause(parent->doc) : mem_strdup("");
-	char *fallback = f->type == FIELD_BOOL || !f->fallback
+	char *fallback = f->type == FIELD_BOOL || !f->fallback || f->input_fallback
 				 ? mem_strdup("")
 				 : mem_printf(" (default: %s)", f->fallback);
 	without_quotes(fallback);
@@ -224,6 +235,12 @@ static char *make_help(const struct field *f, const struct field *parent, uint32
 	return help;
 }
 
+static void append_row(struct monitor_options *o, struct row row)
+{
+	o->row = mem_resize(o->row, o->n + 1, sizeof(*o->row));
+	o->row[o->n++] = row;
+}
+
 /* PARENT: the field that this one is a part of; NULL: request or expect themselves. */
 static void add_row(struct monitor_options *o, const struct field *f, const struct field *parent,
 	const char *path, uint32_t variants)
@@ -233,8 +250,15 @@ static void add_row(struct monitor_options *o, const struct field *f, const stru
 	row.name = make_name(o, f, path, false);
 	row.value = make_value(f);
 	row.help = make_help(f, parent, variants);
-	o->row = mem_resize(o->row, o->n + 1, sizeof(*o->row));
-	o->row[o->n++] = row;
+	append_row(o, row);
+	for (size_t i = 0; i < ARRAY_LEN(negated); i++)
+		if (strcmp(negated[i].path, path) == 0)
+			append_row(o, (struct row){.field = f,
+					      .variants = variants,
+					      .path = mem_strdup(path),
+					      .name = mem_printf("no-%s", row.name),
+					      .help = mem_strdup(negated[i].help),
+					      .turns_off = true});
 }
 
 static void add_fields(struct monitor_options *o, const struct schema *schema,
@@ -421,15 +445,17 @@ static json_t *value_of(const struct field *f, json_t *before, const char *text)
 	}
 }
 
-static void set(json_t *object, const char *path, const struct field *f, const char *text)
+static void set(json_t *object, const char *path, const struct row *row, const char *text)
 {
 	size_t n = strcspn(path, ".");
 	char name[TEXT_SIZE];
 	snprintf(name, sizeof(name), "%.*s", (int)n, path);
 	if (!path[n])
-		json_object_set_new(object, name, value_of(f, json_object_get(object, name), text));
+		json_object_set_new(object, name,
+			row->turns_off ? json_false()
+				       : value_of(row->field, json_object_get(object, name), text));
 	else
-		set(member_or_add(object, name, json_object), path + n + 1, f, text);
+		set(member_or_add(object, name, json_object), path + n + 1, row, text);
 }
 
 static bool is_pair(const struct field *f)
@@ -448,7 +474,7 @@ int monitor_options_apply(const struct monitor_options *o, const struct args *ar
 			*wrong = row->name;
 			if (is_pair(row->field) && !strchr(text, ':'))
 				return -1;
-			set(monitor, row->path, row->field, text);
+			set(monitor, row->path, row, text);
 		}
 	}
 	return 0;

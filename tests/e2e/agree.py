@@ -196,9 +196,9 @@ class Table:
             ("says 301 to nowhere", None, None), ("speaks TLS", None, None), ("sends garbage as gzip", LENIENT, None), ("sends half a gzip", None, None),
         ):
             url = f"http://{HERE}:{self.ports[name]}/"
-            packed = {"request": {"compression": True}}
-            self.check_http(name, http(url, **packed), port=self.ports[name], why=why)
-            self.curl(name, http(url, **packed), url, "--compressed", why=why_curl)
+            stay = {"expect": {"follow": False}}  # like the two references
+            self.check_http(name, http(url, **stay), port=self.ports[name], why=why)
+            self.curl(name, http(url, **stay), url, "--compressed", why=why_curl)
 
     def connections(self):
         closed, dialogue = {"expect": {"port": "closed"}}, lambda *steps: {"request": {"dialogue": list(steps)}}

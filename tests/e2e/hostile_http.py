@@ -129,7 +129,7 @@ def journey(name, reason, serve, save={"regex": "token=([^<]*)"}, **second):
         {"name": "first", "save": [{"name": "token", **save}]}, {"name": "second", **second}])
 
 
-FOLLOW = {"expect": {"follow": 5}}
+FOLLOW, STAY = {"expect": {"follow": 5}}, {"expect": {"follow": False}}
 PACKED = {"request": {"compression": True}}
 ALL = {"expect": {"body_not_contains": "needle"}}  # only the whole body can show that
 BAD, FORBIDDEN = "http.redirect_bad", "dns.forbidden_address"
@@ -245,11 +245,11 @@ CASES = [
     Case("says status 2OO", "http.malformed", answer(body(status=b"HTTP/1.1 2OO OK\r\n"))),
     Case("says no status", "http.malformed", answer(body(status=b"HTTP/1.1 \r\n"))),
     Case("says 204 with a body", "ok", answer(body(status=b"HTTP/1.1 204 No Content\r\n"))),
-    Case("says 304 to nobody's condition", "ok", answer(body(status=b"HTTP/1.1 304 Not Modified\r\n"))),
+    Case("says 304 to nobody's condition", "ok", answer(body(status=b"HTTP/1.1 304 Not Modified\r\n")), **STAY),
     Case("says 101, unasked", "http.status", answer(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: x\r\n\r\nhello")),
     Case("says 100 and nothing more", "http.timeout", answer_and(b"HTTP/1.1 100 Continue\r\n\r\n", hang)),
     Case("says 100 and closes", "http.no_response", answer(b"HTTP/1.1 100 Continue\r\n\r\n")),
-    Case("says 301 to nowhere", "ok", answer(body(status=b"HTTP/1.1 301 Moved\r\n"))),
+    Case("says 301 to nowhere", "ok", answer(body(status=b"HTTP/1.1 301 Moved\r\n")), **STAY),
     Case("says 301 to nowhere, followed", "http.status", answer(body(status=b"HTTP/1.1 301 Moved\r\n")), **FOLLOW),
     Case("says 401 with an odd challenge", "http.status", answer(
         b"HTTP/1.1 401 No\r\nWWW-Authenticate: " + b"Basic realm=\"" * 500 + b"\r\nContent-Length: 0\r\n\r\n")),

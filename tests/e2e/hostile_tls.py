@@ -453,7 +453,8 @@ CASES = [Case(name, reason, serve, HTTPS, "1s" if reason == "http.timeout" else 
     Case("has a chain of 500, unverified", "tls.handshake", tls("in a chain of 500"), HTTPS, request={"verify": False}),
     Case("has nine RSA-16384, unverified", "ok", tls("below nine RSA-16384, exponent 2^63"), HTTPS, request={"verify": False}),
     Case("redirects from https to http", "http.redirect_downgrade",
-         tls(then=lambda p: (p.request(), p.send(b"HTTP/1.1 301 Moved\r\nLocation: http://127.0.0.1:1/\r\nContent-Length: 0\r\n\r\n"))), HTTPS, expect={"follow": 5}),
+         tls(then=lambda p: (p.request(), p.send(b"HTTP/1.1 301 Moved\r\nLocation: http://127.0.0.1:1/\r\nContent-Length: 0\r\n\r\n"))), HTTPS,
+         expect={"allow_downgrade": False}),
 ]
 
 # ---- the same, to checks that want no more than TLS. Servers that wait for a request see an end.

@@ -120,6 +120,8 @@ def draw(rng: random.Random, name: str, server: Server, has_proxy: bool) -> Case
         draw_request(rng, case, has_proxy)
     elif kind == "name":
         case.coding, case.moved = USUAL_CODINGS, rng.random() < 0.3
+    elif kind in (*ADDED, "token"):  # these monitors have the default
+        case.coding = USUAL_CODINGS
     elif kind == "grpc":
         case.headers = {"X-Page": case.path}
     if folder != "files":
@@ -147,7 +149,7 @@ def request_of(case: Case) -> Json:
     request = {"headers": {**case.headers, **({"Accept-Encoding": case.coding} if case.coding not in ("", USUAL_CODINGS) else {})},
                "compression": case.coding == USUAL_CODINGS, "http_version": {"https": "1.1", "h2c": "2"}.get(case.protocol),
                "proxy": case.proxied and "squid", "method": case.upload and "POST", "body": case.upload}
-    return {key: value for key, value in request.items() if value}
+    return {key: value for key, value in request.items() if value or (key == "compression" and case.kind in ("status", "keyword", "regex"))}
 
 
 def monitor_of(case: Case, site: Site) -> Json:

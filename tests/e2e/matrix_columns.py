@@ -55,7 +55,7 @@ class Column(NamedTuple):
 
 
 TEXT = {"expect": {"body_contains": GREETING}}
-OF_PAGE: Mapping[Option, Json] = {FOLLOW: {"expect": {"follow": True}}, SEARCH: TEXT}
+OF_PAGE: Mapping[Option, Json] = {SEARCH: TEXT}
 OF_TCP = {SEARCH: {"request": {"dialogue": [{"expect": GREETING}]}}}
 OF_WEBSOCKET = {SEARCH: {"expect": {"body_contains": "welcome"}}}
 COLUMNS = {

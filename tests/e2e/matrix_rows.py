@@ -273,7 +273,7 @@ def redirects(w: World) -> Iterator[Row]:
               others={"redirect": Other("http.redirect_loop", "this type keeps cookies only with request.cookies")})
     yield Row("the same with request.cookies", PAGE, site, curl, path="/cookie", request={"cookies": True}, without="journey browser")
     yield Row("https, http and https", PAGE, site, curl, "http.redirect_downgrade", "/down", evidence="expect.allow_downgrade", without="browser",
-              why="a downgrade is a fault of the site unless the monitor allows it")
+              expect={"allow_downgrade": False}, why="the monitor does not allow a downgrade")
     yield Row("the same with expect.allow_downgrade", PAGE, site, curl, path="/down", expect={"allow_downgrade": True}, without="browser")
     yield Row("the whole site has moved to another host", HTTP, w.site("moved", f"return 301 https://{w.host}$request_uri;"), curl,
               without="ws wss grpc grpc+tls dns+https")
@@ -323,7 +323,7 @@ def strict_transport(w: World) -> Iterator[Row]:
         w.name(f"private.{label}", FORBIDDEN)
         others = {"redirect": Other(downgrade, "this type checks the redirects themselves")}
         return Row(f"HSTS: {condition}", PAGE | TLS, site, more.pop("reference", chromium), reason, more.pop("path", "/docs"), others=others,
-                   without="browser" if reason != "ok" else "", **more)
+                   expect={"allow_downgrade": False}, without="browser" if reason != "ok" else "", **more)
 
     downgrade = "http.redirect_downgrade"
     yield row("a redirect to http", "hsts", "max-age=600", browser=True)

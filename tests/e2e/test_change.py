@@ -44,7 +44,7 @@ def test_monitor_set(lab: Lab) -> None:
     must(lab, c, "monitor", "set", "shop", "--interval", "5m", "--label", "b.c=2", "--contains", "y", "--unset", "memo", "--org", "default")
     after = show(lab, c, "monitor", "show", "shop")
     equal({k: after.get(k) for k in {*before, *after} - {"revision", "since", "rule"} if before.get(k) != after.get(k)},
-          {"interval": "5m", "labels": {"a": "1", "b.c": "2"}, "expect": {"body_contains": ["y"]}, "memo": None}, "the changes")
+          {"interval": "5m", "labels": {"a": "1", "b.c": "2"}, "expect": {**before["expect"], "body_contains": ["y"]}, "memo": None}, "the changes")
     check(keeps_credential(lab, c), "the credential was changed")
     for argv, status, text in ((("--interval", "soon"), 1, "--interval: "), (("--unset", "labels.z"), 1, "'labels.z' is not set"), ((), 2, "no change"),
                                (("--memo", "a", "--memo", "b"), 2, "more than once"), (("--memo", "a", "--org", "other"), 1, "monitor")):
@@ -68,7 +68,8 @@ def test_monitor_show(lab: Lab) -> None:
           ["name shop", "state paused", "resumes when it is enabled in its definition", "type http", "target http://127.0.0.1:9/",
            "interval 1m", "timeout 10s", "notifies nobody"], "the summary")
     equal({line.split(":")[0] for line in settings},
-          {"enabled", "memo", "labels.a", "request.headers.Authorization", "expect.body_contains"}, "the settings")
+          {"enabled", "memo", "labels.a", "request.headers.Authorization", "expect.body_contains", "expect.follow", "expect.allow_downgrade",
+           "request.compression"}, "the settings")
     check("quorum.seats: 5" in shown("--effective")[1], "--effective has the defaults")
 
     for name in ("chat", "pager"):

@@ -177,7 +177,8 @@ def test_apply_first_results(lab: Lab) -> None:
         hangs = {"http": f"http://127.0.0.1:{silent.getsockname()[1]}/", "timeout": "30s"}
         monitors: list[dict[str, Any]] = [
             {"name": "works", "http": base}, {"name": "admin", "http": base + "/admin"}, {"name": "typo", "http": "http://wwww.example.net/"},
-            {"name": "nas", "http": "http://nas.example.net/"}, {"name": "moved", "http": base + "/moved"}, {"name": "hangs", **hangs},
+            {"name": "nas", "http": "http://nas.example.net/"}, {"name": "hangs", **hangs},
+            {"name": "moved", "http": base + "/moved", "expect": {"follow": False}},
             {"name": "job", "heartbeat": "1h"}, {"name": "paused", "tcp": f"127.0.0.1:{free_port()}", "enabled": False}]
         text = apply(monitors)
         lines = (r"admin: is down: status 401", r"typo: is down: .*wwww", r"nas: cannot be checked: .*192\.168\.77\.5", r"moved: .*--follow",

@@ -151,8 +151,7 @@ def test_editor_check(lab: Lab) -> None:
     browser.click("nav a[href='/new']")
     browser.type("#what", f"{site.url}orders{ENTER}")
     browser.wait_text(".trial", "0 of 3 regions report up", 60)
-    equal(labels(browser), ["Type", "Target", "Name", "The page contains", "Response time limit (ms)", "Interval", "Memo", "Compression",
-                            "Follow redirects", "Follow redirects: at most", "Allow https to http", "Add an option", "Notify nobody"], "the fields")
+    equal(labels(browser), ["Type", "Target", "Name", "The page contains", "Response time limit (ms)", "Interval", "Memo", "Add an option", "Notify nobody"], "the fields")
     fill(browser, "Name", "Orders")
     add_option(browser, "request head")
     browser.click("[aria-label='Add to Request headers']")

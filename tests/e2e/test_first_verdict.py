@@ -23,7 +23,8 @@ def test_first_verdict_notes(lab: Lab) -> None:
     probe = lab.probe(c, "tokyo-1", "tokyo", allow=["127.0.0.0/8", "::1"]).start()
     lab.wait_connected(c, probe)
     url = f"http://localhost:{site.port}/moved"
-    cases = {(): True, ("--status", "2xx", "--status", "3xx"): True, ("--status", "200"): True, ("--follow",): False, ("--status", "301"): False}
+    cases = {("--no-follow",): True, ("--status", "2xx", "--status", "3xx"): True, ("--no-follow", "--status", "200"): True, (): False,
+             ("--status", "301"): False}
     for i, (options, noted) in enumerate(cases.items()):
         name = f"{url}?{i}"
         done = lab.cli(c, "monitor", "add", name, *options)
@@ -55,7 +56,7 @@ def test_redirect_notices_in_scripts(lab: Lab) -> None:
     lab.regions(c, ["tokyo"])
     lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", allow=["127.0.0.0/8", "::1"]).start())
     # On a busy machine, a result can take longer than the command waits.
-    wait_for(lambda: NOTE in add("--http", url + "/moved"), "the notice of an unfollowed redirect")
+    wait_for(lambda: NOTE in add("--http", url + "/moved", "--no-follow"), "the notice of an unfollowed redirect")
     wait_for(lambda: FOREIGN in add("--http", url + "/parked", "--follow"), "the notice of another site")
     wait_for(lambda: "foreign_redirect" in c.explain("m0"), "the result of the first monitor")
     for command in ("monitor show", "explain", "explain --audience customer"):
@@ -93,7 +94,7 @@ def test_dashboard_unfollowed_redirect(lab: Lab) -> None:
     site = Site(lab, rules=RULES)
     c, browser = start(lab)
     lab.trio(c)
-    id = lab.monitor(c, "shop", "http", site.url + "moved")
+    id = lab.monitor(c, "shop", "http", site.url + "moved", expect={"follow": False})
     visit(browser, f"/monitors/{id}")
     browser.wait_text("main", "the page behind the redirect is not checked. To check it, set “Follow redirects” (expect.follow)", 60)
     equal(lab.cli(c, "monitor", "set", id, "--follow").returncode, 0, "the status of monitor set")

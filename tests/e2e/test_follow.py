@@ -99,7 +99,7 @@ def test_follow_set_keeps_cookies(lab: Lab) -> None:
     """`monitor set` changes the cookies of a monitor that follows redirects only on request, and says what became of them."""
     c = lab.coordinator().start()
     lab.regions(c, ["tokyo"])
-    add(c, m={})
+    add(c, m={"expect": {"follow": False}})
     for words, wanted, note in [("--follow", (20, True), "now kept"), ("--follow=5", (5, True), "stay on"), ("--no-cookies", (5, False), ""),
                                 ("--follow", (20, False), "stay off"), ("--cookies", (20, True), ""), ("--header Cookie:a=1", (20, True), "stay on"),
                                 ("--memo text", (20, True), ""), ("--unset request.cookies", (20, False), ""),
@@ -111,10 +111,10 @@ def test_follow_set_keeps_cookies(lab: Lab) -> None:
 
 @needs(check=True)
 def test_follow_from_organization(lab: Lab) -> None:
-    """An option that needs `follow` is accepted if the organization's defaults have it, and otherwise rejected."""
+    """An option that needs `follow` is rejected if the organization's defaults turn that off."""
     c = lab.coordinator().start()
     lab.regions(c, ["tokyo"])
-    NOW.quorate(lab, c, "apply", "-f", "-", input="organizations: [{name: acme, defaults: {expect: {follow: true}}}, {name: plain}]")
+    NOW.quorate(lab, c, "apply", "-f", "-", input="organizations: [{name: acme}, {name: plain, defaults: {expect: {follow: false}}}]")
     for org in "acme", "plain":
         monitor = f"organization: {org}, http: 'http://127.0.0.1:9/', request: {{cookies: true}}"
         for words, text in [("apply -f -", f"monitors: [{{name: a, {monitor}}}]"), ("monitor add -f -", f"{{name: b, {monitor}}}"),

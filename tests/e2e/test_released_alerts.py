@@ -187,8 +187,8 @@ def open_sample(lab: Lab, version: str) -> None:
     # The alert of an exhausted budget ends after six hours. Flapping ends after a sixth of its window, by the monotonic clock.
     world.healthy = KINDS
     world.start(NOW, facts["written_at"] + 7 * HOUR_S)
-    done = NOW.quorate(lab, c, "apply", "-f", "-", input=FILE.replace("{changes: 3}", "{changes: 3, window: 1m}"))
-    equal(done.returncode, 0, done.stderr)
+    flapping = c.api.must("GET", "/api/v1/monitors/flapping")
+    c.api.must("PUT", "/api/v1/monitors/flapping", {**flapping, "alert": {"flapping": {"changes": 3, "window": "1m"}}})
     world.connect(*REGIONS, LOST)
     for kind, alert in stored.items():
         closed = receiver.wait(f"the end of the {kind} alert", 90, type="alert.closed", case=alert["case"]).alert

@@ -13,6 +13,8 @@ from ui_editor import edit_monitor, save
 MONITORS = "/api/v1/monitors"
 DAYS = {"warning": 30, "critical": 7}
 GREETING, OWN = [{"expect_regex": "^220"}], [{"expect": "ESMTP"}]
+VISITOR, PLAIN, STAYS = "follow allow_downgrade compression", "follow allow_downgrade", "compression"
+SITE = "https://a.test/"
 # The least input, and its value in 0.10.0 and now.
 LEAST: list[tuple[dict[str, Any], object, object]] = [
     ({"registration": "example.jp"}, DAYS, {}),
@@ -27,6 +29,19 @@ LEAST: list[tuple[dict[str, Any], object, object]] = [
     ({"tcp": "a.test:25", "request": {"tls": True}}, [], []),
     ({"tcp": "a.test:25", "request": {"starttls": "smtp"}}, [], []),
     ({"tcp": "a.test:25", "expect": {"port": "closed"}}, [], []),
+    *(({"http": SITE, **options}, was, now) for options, was, now in (
+        ({}, "", VISITOR),
+        ({"expect": {"status": [200, 304]}}, "", VISITOR),
+        ({"expect": {"follow": True}}, "follow", VISITOR),
+        ({"expect": {"follow": False}}, "", STAYS),
+        ({"expect": {"status": 301}}, "", STAYS),
+        ({"expect": {"status": ["2xx", "3xx"]}}, "", STAYS),
+        ({"expect": {"headers": [{"name": "location", "equals": "/en/"}]}}, "", ""),
+        ({"expect": {"headers": [{"name": "Location", "absent": True}]}}, "", PLAIN),
+        ({"expect": {"allow_downgrade": False}}, "", "follow compression"),
+        ({"request": {"compression": False}}, "", PLAIN),
+        ({"request": {"headers": {"Range": "bytes=9-"}}}, "", PLAIN),
+        ({"request": {"headers": {"accept-encoding": "br"}}}, "", PLAIN))),
 ]
 # The options of `monitor add` and `monitor set`, the value afterwards, and whether the command says that it was derived again.
 EDITS: list[tuple[str, str, object, bool]] = [
@@ -48,11 +63,32 @@ EDITS: list[tuple[str, str, object, bool]] = [
     ("--tcp a.test:25 --dialogue []", "--tcp a.test:587", [], False),
     ("--tcp a.test:25 --dialogue []", "--unset request.dialogue", GREETING, False),
     ("--tcp a.test:25 --dialogue 'expect: ESMTP'", "--tcp a.test:2525", OWN, False),
+    *((f"--http {SITE} {add}", change, expected, says) for add, change, expected, says in (
+        ("", "--memo x", VISITOR, False),
+        ("", "--status 301", STAYS, True),
+        ("--no-cookies", "--status 301", STAYS, True),
+        ("--status 301", "--status 200", VISITOR, True),
+        ("--follow", "--status 200-399", VISITOR, False),
+        ("--compression", "--expect-header Content-Encoding:gzip --expect-header ETag:a", VISITOR, False),
+        ("--compression", "--expect-header Server:nginx", VISITOR, False),
+        ("", "--expect-header Content-Length:9", PLAIN, True),
+        ("", "--expect-header Location:/en/", STAYS, True),
+        ("", "--header Accept-Encoding:br", PLAIN, True),
+        ("", "--no-compression", PLAIN, False),
+        ("--follow=3", "--status 200,301", VISITOR, False),
+        ("--no-follow --no-compression", "--memo x", "", False),
+        ("--no-follow --no-compression", "--unset expect.follow", PLAIN, True),
+        ("--no-allow-downgrade", "--memo x", "follow compression", False),
+        ("", "--tcp a.test:22", [], False),
+        ("--no-follow --no-compression", "--tcp a.test:22", [], False))),
 ]
 
 
 def value(c: Coordinator, name: str) -> object:
     m = c.api.must("GET", f"{MONITORS}/{name}")
+    if m["type"] == "http":
+        whole = c.api.must("GET", f"{MONITORS}/{name}?effective=true")
+        return " ".join(option for option in VISITOR.split() if (whole["expect"] | whole["request"]).get(option))
     return m["expect"]["registration_days"] if m["type"] == "registration" else m.get("request", {}).get("dialogue") or []
 
 
@@ -85,6 +121,27 @@ def test_target_defaults(lab: Lab) -> None:
         equal(value(c, name), expected, f"{monitor} with the organization's defaults")
 
 
+@needs()
+def test_target_defaults_by_every_way(lab: Lab) -> None:
+    """The least input stores the same monitor by the API, a file, an option, an operand and a list."""
+    c = lab.coordinator().start()
+
+    def take() -> dict[str, Any]:
+        stored = c.api.must("GET", f"{MONITORS}/m?effective=true")
+        c.api.must("DELETE", f"{MONITORS}/m")
+        return {key: stored[key] for key in stored.keys() - {"id", "revision", "since", "source"}}
+
+    for kind, target, typed in (("http", SITE, "a.test"), ("http", SITE, SITE), ("http", "http://a.test/", "http://a.test/"),
+                                ("tcp", "a.test:25", "a.test:25"), ("ping", "192.0.2.1", "192.0.2.1")):
+        c.api.must("POST", MONITORS, {"name": "m", kind: target})
+        expected = take()
+        for words, text in (("apply --no-wait -f -", f"monitors: [{{name: m, {kind}: '{target}'}}]"), (f"monitor add m --{kind} {typed}", ""),
+                            (f"monitor add m {typed}", ""), ("monitor add --list -", f"Name,Target\nm,{typed}\n")):
+            done = lab.cli(c, "-o", "json", *words.split(), input=text)
+            equal(done.returncode, 0, f"{words}: {done.stderr}")
+            equal(take(), expected, f"{typed} by {words}")
+
+
 @needs("released")
 def test_target_defaults_upgrade(lab: Lab) -> None:
     """Monitors of the previous release survive every way of writing back what was read, and new ones survive a rollback."""
@@ -111,6 +168,21 @@ def test_target_defaults_upgrade(lab: Lab) -> None:
     equal(list(zip(values(c, "old"), values(c, "new"), strict=True)), [row[1:] for row in LEAST], "the values after a rollback")
 
 
+@needs("released")
+def test_target_defaults_older_coordinator(lab: Lab) -> None:
+    """The command line creates no monitor with the defaults of the previous release, but can read and pause there."""
+    c = Released().run(lab.coordinator()).start()
+    c.api.must("POST", MONITORS, {"name": "old", "http": SITE})
+    theirs, ours = c.api.must("GET", "/api/v1/status")["version"], NOW.quorate(lab, c, "--version").stdout.split()[-1]
+    file = write(lab.file("shop.yml"), f"monitors: [{{name: shop, http: '{SITE}'}}]")
+    for words in "monitor add a.test", "monitor add a.test b.test", f"apply -f {file}", f"apply -f {file} --dry-run":
+        done = NOW.quorate(lab, c, *words.split())
+        check(done.returncode == 1 and f"version {theirs}," in done.stderr and f"({ours})" in done.stderr, f"{words}: {done.stderr}")
+    for words in "monitor list", "monitor pause old", "maintenance start old --for 1h":
+        equal(NOW.quorate(lab, c, *words.split()).returncode, 0, words)
+    equal(list(revisions(c)), ["old"], "the monitors")
+
+
 @needs("browser", seconds=15)
 def test_target_defaults_editor(lab: Lab) -> None:
     """The dashboard keeps a value that differs from the default, and derives a default again."""
@@ -122,6 +194,8 @@ def test_target_defaults_editor(lab: Lab) -> None:
         ({"registration": "example.com"}, {"Target": "example.jp"}, {}),
         ({"registration": "example.jp"}, {"Target": "example.com"}, DAYS),
         ({"tcp": "a.test:25", "request": {"dialogue": []}}, {"Memo": "a"}, []),
+        ({"http": SITE, "expect": {"follow": False}, "request": {"compression": False}}, {"Memo": "a"}, ""),
+        ({"http": SITE}, {"Memo": "a"}, VISITOR),
         ({"tcp": "a.test:25"}, {"Target": "a.test:22"}, []),
         ({"tcp": "a.test:22"}, {"Target": "a.test:25"}, GREETING),
     ]

@@ -44,7 +44,7 @@ static void test_monitor_life(void **state UNUSED)
 		m = answer();
 		assert_string_equal(text_of(m, "id"), id);
 		assert_non_null(json_object_get(m, "interval"));
-		assert_non_null(strstr(client_body(&c), "\"status\":[\"2xx\",\"3xx\"]"));
+		assert_non_null(strstr(client_body(&c), "\"status\":[\"2xx\"]"));
 		json_decref(m);
 	}
 	path = mem_printf("/api/v1/monitors/%s/explain", id);
@@ -1429,7 +1429,8 @@ static void test_metric_of_the_body_size(void **state UNUSED)
 	add_region_and_probe();
 	co.conf.metrics.series = 1000;
 	expect_status(201, ask("POST", "/api/v1/monitors",
-				   "{\"name\":\"plain\",\"http\":\"https://a.example/\"}"));
+				   "{\"name\":\"plain\",\"http\":\"https://a.example/\","
+				   "\"request\":{\"compression\":false}}"));
 	expect_status(201, ask("POST", "/api/v1/monitors",
 				   "{\"name\":\"packed\",\"http\":\"https://a.example/\","
 				   "\"request\":{\"compression\":true}}"));

@@ -107,7 +107,8 @@ static void redirects_keep_the_rules_on_every_type(void **state UNUSED)
 		{"/www/private", KEY WWW, "", "ok", ""},
 		{"/www/private", LOGIN WWW, "", "ok", ""},
 		{"/www/host", "headers: {Host: site.test}, " WWW, "", "ok", ""},
-		{"/down/open", "", "", "http.redirect_downgrade", "expect.allow_downgrade"},
+		{"/down/open", "", "allow_downgrade: false", "http.redirect_downgrade",
+			"expect.allow_downgrade"},
 		{"/down/up/open", "", ALLOW, "ok", ""},
 		{"/down/private", KEY LOGIN "credential_hosts: [site.test]", ALLOW, "http.status",
 			"withheld after the change"},
@@ -179,7 +180,7 @@ static void only_exact_names_are_accepted(void **state UNUSED)
 	}
 }
 
-/* Released programs refuse both names, except for allow_downgrade of a redirect, which their clients may read. */
+/* An http monitor has allow_downgrade by default, and clients may read that of a redirect. */
 static void unset_options_are_absent(void **state UNUSED)
 {
 	for (size_t t = 0; t < ARRAY_LEN(types); t++) {
@@ -189,7 +190,7 @@ static void unset_options_are_absent(void **state UNUSED)
 		assert_null(json_object_get(json_object_get(out, "request"), "credential_hosts"));
 		assert_int_equal(
 			json_object_get(json_object_get(out, "expect"), "allow_downgrade") != NULL,
-			m.type == CHECK_REDIRECT);
+			m.type != CHECK_JOURNEY);
 		json_decref(out);
 		monitor_clear(&m);
 	}

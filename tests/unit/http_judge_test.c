@@ -7,6 +7,7 @@
 #include "tests/unit/pki.h"
 
 #include "proto/base/lists.h"
+#include "proto/monitor/target_defaults.h"
 #include "proto/schema/yaml.h"
 
 #include <math.h>
@@ -178,7 +179,7 @@ static int teardown(void **state UNUSED)
 	return 0;
 }
 
-/* A monitor of PATH with OPTIONS, as a monitor file says them. */
+/* A monitor of PATH with OPTIONS, as a monitor file says them. Each case turns on what it tests. */
 static struct monitor http_with(const char *scheme, int port, const char *path, const char *options)
 {
 	char text[2048];
@@ -190,6 +191,7 @@ static struct monitor http_with(const char *scheme, int port, const char *path, 
 		scheme, port, path, options);
 	if (yaml_load_text("", text, strlen(text), &doc, &error) != 0)
 		fail_msg("%s: %s", options, error.message);
+	target_defaults_turn_off(yaml_root(doc));
 	if (monitor_decode(yaml_root(doc), SCHEMA_STRICT, "", &m, &problems) != 0)
 		fail_msg("%s: %s %s", options, problems.item[0].path, problems.item[0].message);
 	yaml_doc_free(doc);

@@ -114,7 +114,7 @@ static void modules_keep_their_meaning(void **state UNUSED)
 		struct ran r = import_two(cases[i].modules, cases[i].jobs);
 		if (r.status != CLI_OK)
 			fail_msg("case %zu: %s", i, r.err);
-		assert_string_equal(r.out, cases[i].wanted);
+		assert_imported(r.out, cases[i].wanted);
 		for (const char *const *text = cases[i].report; *text; text++)
 			assert_contains(r.err, *text);
 		assert_lacks(r.err, "hidden");

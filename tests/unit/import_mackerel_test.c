@@ -154,7 +154,7 @@ static void downtimes_become_commands(void **state UNUSED)
 			run("import", "mackerel", downtimes, monitors, "--zone", "Asia/Tokyo");
 		assert_int_equal(r.status, CLI_OK);
 		assert_contains(r.err, cases[i].wanted);
-		assert_string_equal(r.out, WRITTEN(""));
+		assert_imported(r.out, WRITTEN(""));
 		ran_free(&r);
 		r = run("import", "mackerel", downtimes, monitors);
 		if (strstr(cases[i].wanted, "--every"))
@@ -174,7 +174,7 @@ static void groups_become_labels(void **state UNUSED)
 		     "\"monitors\": [{\"id\": \"2cSZzK3XfmC\", \"skipDefault\": true}]}]}");
 	struct ran r = run("import", "mackerel", monitors, groups);
 	assert_int_equal(r.status, CLI_OK);
-	assert_string_equal(
+	assert_imported(
 		r.out, WRITTEN("  service: A\n  labels:\n    notification_group: Ops, Web\n"));
 	assert_contains(r.err, "notificationLevel\n      routes are not imported");
 	assert_contains(r.err, "monitors.skipDefault\n");

@@ -103,7 +103,7 @@ static void encodings_do_not_matter(void **state UNUSED)
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		size_t size = cases[i].size ? cases[i].size : strlen(cases[i].text);
 		struct ran r = run_with(cases[i].text, size, words);
-		assert_string_equal(r.out, cases[i].wanted);
+		assert_imported(r.out, cases[i].wanted);
 		assert_int_equal(r.status, CLI_OK);
 		ran_free(&r);
 	}

@@ -62,7 +62,7 @@ static void gives_defaults(void **state)
 	assert_true(m.request->verify);
 	assert_int_equal(m.request->family, FAMILY_AUTO);
 	assert_int_equal(m.request->packets, UNSET);
-	assert_int_equal(m.expect->follow, 0);
+	assert_int_equal(m.expect->follow, HOPS_MAX);
 	assert_int_equal(m.expect->port, -1);
 	assert_true(status_set_is_empty(&m.expect->status));
 	assert_int_equal(m.expect->certificate_days.warning_days, 21);
@@ -415,9 +415,9 @@ static void says_what_is_wrong(void **state)
 			"cannot be used"},
 		{HTTP "expect: {headers: [{name: a, absent: true, equals: b}]}",
 			"m[3].expect.headers[0].absent", "an absent field has no value"},
-		{HTTP "expect: {tls_version: {min: TLSv1.3}}", "m[3].expect.tls_version",
-			"an http:// target has no TLS"},
-		{HTTP "expect: {http_version: '2'}", "m[3].expect.http_version",
+		{HTTP "expect: {follow: false, tls_version: {min: TLSv1.3}}",
+			"m[3].expect.tls_version", "an http:// target has no TLS"},
+		{HTTP "expect: {follow: false, http_version: '2'}", "m[3].expect.http_version",
 			"http:// uses HTTP/1.1"},
 		{HTTP "request: {auth: {scheme: bearer}}", "m[3].request.auth.token",
 			"bearer needs it"},

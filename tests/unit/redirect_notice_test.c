@@ -17,6 +17,7 @@
 #define FOREIGN    "foreign_redirect"
 #define INSECURE   "insecure_redirect"
 #define HTTP       "'http':'https://example.com/'"
+#define STAY       HTTP ",'expect':{'follow':false}"
 #define FOLLOW     HTTP ",'expect':{'follow':true}"
 #define CHAIN(first, last)                                                                         \
 	"'status':200,'hops':[{'url':'" first "'},{'url':'https://login.test/'},{'url':'" last "'}]"
@@ -26,10 +27,10 @@
 static const struct {
 	const char *monitor, *finding, *notice;
 } cases[] = {
-	{HTTP, "'status':301", UNFOLLOWED},
-	{HTTP, "'status':308,'fate':'counted'", UNFOLLOWED},
-	{HTTP, "'status':301,'fate':'outdated'", ""},
-	{HTTP, "'status':304", ""},
+	{STAY, "'status':301", UNFOLLOWED},
+	{STAY, "'status':308,'fate':'counted'", UNFOLLOWED},
+	{STAY, "'status':301,'fate':'outdated'", ""},
+	{STAY, "'status':304", ""},
 	{HTTP ",'expect':{'status':[302]}", "'status':302", ""},
 	{HTTP ",'expect':{'headers':[{'name':'location','equals':'/en/'}]}", "'status':302", ""},
 	{FOLLOW, TO("https://parking.example.net/?d=example.com"), FOREIGN},

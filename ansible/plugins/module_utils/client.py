@@ -23,6 +23,7 @@ from ansible.module_utils.basic import env_fallback
 SOCKETS = ("/run/quorate-coordinator/api.sock", "/var/lib/quorate-coordinator/api.sock")
 KEY_FILES = ("/var/lib/quorate-coordinator/admin.key",)
 ANSWER_MAX_BYTES = 64 * 1024 * 1024
+DEFAULTS_RELEASE = "0.11"  # as in proto/base/version.h
 
 
 def argument_spec(**more):
@@ -170,6 +171,17 @@ class Client:
         if status // 100 == 2:
             return answer
         raise ApiError(self._problem(status, answer), status)
+
+    def create(self, path, body):
+        """POST with the defaults that this collection documents. An older coordinator rejects the parameter before any change."""
+        try:
+            return self.call("POST", "%s?defaults=%s" % (path, DEFAULTS_RELEASE), body)
+        except ApiError as e:
+            if e.status != 400 or "'defaults'" not in str(e):
+                raise
+            raise ApiError("the coordinator has version %s, and this collection needs the defaults of %s, so nothing was changed; "
+                           "upgrade the coordinator, or use the collection of its version"
+                           % (self.call("GET", "/status")["version"], DEFAULTS_RELEASE), e.status) from None
 
     def find(self, path):
         """The object, or None when there is none."""

@@ -223,7 +223,7 @@ def warn(module, response):
 
 def present(client, module):
     monitor, hidden = with_numbers(described(module.params), "monitors"), SECRETS + tuple(module.params["options"] or ())
-    item = client.call("POST", "/apply", dict(monitors=[monitor], dry_run=module.check_mode))["items"][0]
+    item = client.create("/apply", dict(monitors=[monitor], dry_run=module.check_mode))["items"][0]
     if item["kind"] != "unchanged":
         warn(module, item)
     for change in item["changes"]:

@@ -11,7 +11,9 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/task.h"
+#include "proto/base/text.h"
 #include "proto/base/url.h"
+#include "proto/base/version.h"
 
 #include <event2/buffer.h>
 #include <event2/http.h>
@@ -108,13 +110,20 @@ static bool check_query(struct exchange *rq)
 		return true;
 	for (size_t i = 0; i < rq->target.n_query; i++) {
 		const char *name = rq->target.query[i].name;
+		const char *value = rq->target.query[i].value;
 
-		if (word_in(rq->route->query, name))
-			continue;
-		exchange_refuse(rq, 400, "bad-query",
-			"unknown query parameter '%.64s'; accepted: %s", name,
-			rq->route->query ? rq->route->query : "none");
-		return false;
+		if (!word_in(rq->route->query, name)) {
+			exchange_refuse(rq, 400, "bad-query",
+				"unknown query parameter '%.64s'; accepted: %s", name,
+				rq->route->query ? rq->route->query : "none");
+			return false;
+		}
+		if (strcmp(name, "defaults") == 0 && !text_same(value, DEFAULTS_RELEASE)) {
+			exchange_refuse(rq, 400, "bad-query",
+				"query parameter defaults: '%.64s'; accepted: %s",
+				value ? value : "", DEFAULTS_RELEASE);
+			return false;
+		}
 	}
 	return true;
 }

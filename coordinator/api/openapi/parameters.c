@@ -5,6 +5,8 @@
  */
 #include "coordinator/api/openapi/openapi.h"
 
+#include "proto/base/version.h"
+
 #include <string.h>
 
 // clang-format off
@@ -68,6 +70,8 @@ static const struct openapi_member parameters[] = {
 	{"listOrganizations.removed", "boolean", "Lists the removed organizations whose history is stored instead."},
 	{"deleteOrganization.purge", "boolean",
 		"Also deletes its history, in the background. The organization may be removed already."},
+	{"defaults", "text",
+		"Accepted: " DEFAULTS_RELEASE ". An older coordinator rejects the parameter, so it cannot store an object with the defaults of its release."},
 	{"deleteStatusPage.force", "boolean", "Also deletes its incidents and subscribers."},
 	{"exportObjects.omissions", "boolean", "Also lists what a file cannot carry to another coordinator."},
 	{"getReceivers.organization", "text", "The name of the organization."},

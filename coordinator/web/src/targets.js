@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Converts targets between the forms of the check types. Pasted text is read by the coordinator (editor/list.js).
 
-/** @typedef {{ type: string, target: string, name: string, request?: { tls?: boolean, compression?: boolean }, expect?: object }} Target */
+/** @typedef {{ type: string, target: string, name: string, request?: { tls?: boolean }, expect?: object }} Target */
 
 const IP = /^(\d{1,3}\.){3}\d{1,3}$|^[0-9a-f]*:[0-9a-f:]*:[0-9a-f]*$/i;
 
@@ -30,7 +30,6 @@ export const blankForm = ({ name, type, target }) => ({
   name,
   type,
   target,
-  ...(type === 'http' && { request: { compression: true }, expect: { follow: true, allow_downgrade: true } }),
   ...(type === 'journey' && { steps: [{}] }),
 });
 

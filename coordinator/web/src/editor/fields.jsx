@@ -17,7 +17,6 @@ import { Field } from '../ui/field.jsx';
 import { Button } from '../ui/button.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { OptionSearch, optionLabel } from './option_search.jsx';
-import { COMPRESSION, DOWNGRADE } from './list.js';
 import { SLOW, isWithin, only, optionsOf, valueAt, withDefaultsOf } from './options.js';
 import { Notified } from './notified.jsx';
 import { TypeField, TypeSummary } from './types.jsx';
@@ -31,6 +30,8 @@ const KEYWORD = 'expect.body_contains',
   ZONE = 'expect.time_zone',
   FOLLOW = 'expect.follow',
   COOKIES = 'request.cookies',
+  COMPRESSION = 'request.compression',
+  DOWNGRADE = 'expect.allow_downgrade',
   ADDRESSES = 'request.addresses';
 
 /** These fields mean something only with a token URL. */
@@ -51,6 +52,9 @@ const USUAL = {
   browser: [KEYWORD, 'request.hosts', 'steps'],
 };
 
+/** What a switch shows while its option is omitted. The schema has one default for all types. @type {Record<string, Partial<EditedMonitor>>} */
+const SHOWN_DEFAULTS = { http: { request: { compression: true }, expect: { allow_downgrade: true } } };
+
 /** The name of a new monitor whose name is left empty. @param {EditedMonitor} monitor */
 export const defaultName = ({ type, target }) => (target && type !== 'heartbeat' ? nameOf(target) : undefined);
 
@@ -61,7 +65,8 @@ const DIALOGUE = 'request.dialogue';
 
 /** Whether MONITOR keeps cookies without the option; see proto/monitor/follow.c. @param {EditedMonitor} monitor */
 const impliesCookies = (monitor) =>
-  valueAt(monitor, FOLLOW) === true && !Object.keys(valueAt(monitor, 'request.headers') ?? {}).some((name) => /^cookie$/i.test(name));
+  (valueAt(monitor, FOLLOW) ?? monitor.type === 'http') === true &&
+  !Object.keys(valueAt(monitor, 'request.headers') ?? {}).some((name) => /^cookie$/i.test(name));
 
 /** The coordinator stores an interval below the default timeout as the timeout. @param {Schema} schema @param {EditedMonitor} m */
 const hasImpliedTimeout = (schema, { timeout = '', interval }) =>
@@ -69,7 +74,7 @@ const hasImpliedTimeout = (schema, { timeout = '', interval }) =>
 
 /** MONITOR with another TYPE. Options that the type lacks wait in ASIDE for a type that has them. @param {Schema} schema @param {EditedMonitor} monitor @param {string} type @param {Map<string, unknown>} aside */
 function withType(schema, monitor, type, aside) {
-  // Only an HTTP check starts with these two, so each type keeps its own.
+  // Only an HTTP check has these two by default, so each type keeps its own.
   const key = (/** @type {string} */ path, /** @type {string} */ of) => ([COMPRESSION, DOWNGRADE].includes(path) ? `${of} ${path}` : path);
   for (const [path] of optionsOf(schema, monitor.type)) aside.set(key(path, monitor.type), valueAt(monitor, path));
   const target = asType(monitor.target ?? '', type) || undefined;
@@ -119,7 +124,7 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, s
   const defaults = /** @type {Partial<EditedMonitor> | undefined} */ (
     useAnswer(() => getAll('/organizations'), []).value?.find((o) => o.name === organization)?.defaults
   );
-  const schema = useMemo(() => withDefaultsOf(builtIn, defaults), [builtIn, defaults]),
+  const schema = useMemo(() => withDefaultsOf(withDefaultsOf(builtIn, SHOWN_DEFAULTS[type]), defaults), [builtIn, defaults, type]),
     options = new Map(optionsOf(schema, type));
   const root = useRef(/** @type {HTMLDivElement | null} */ (null)),
     aside = useRef(new Map()).current,

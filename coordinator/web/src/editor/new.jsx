@@ -8,7 +8,6 @@ import { IsCopy } from '../forms/controls.jsx';
 import { Form, useRefusal } from '../forms/form.jsx';
 import { hasRedacted, useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
-import { ownOrganization } from '../organizations.js';
 import { place } from '../place.js';
 import { firstTarget } from '../start/first_target.js';
 import { asType, blankForm, nameOf } from '../targets.js';
@@ -18,7 +17,7 @@ import { Field } from '../ui/field.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Editor, editable, useNewDraft } from './editor.jsx';
 import { NoEditor, Pending } from './gate.jsx';
-import { decidedBy, isSingle, parseList, parseListFile, without } from './list.js';
+import { isSingle, parseList, parseListFile } from './list.js';
 import { List } from './rows.jsx';
 import { TypeList } from './types.jsx';
 /** @import { Schema } from '../forms/types' */
@@ -111,18 +110,13 @@ function Paste({ schema, begin }) {
     refusal = useRefusal();
   const current = asked.text === text ? asked.list : undefined,
     mistake = mistakesOf(current);
-  /** Only the response to the last request is used. @param {(list: ParsedList, turn: number, decided: string[]) => void} use */
+  /** Only the response to the last request is used. @param {(list: ParsedList, turn: number) => void} use */
   const read = (use) => {
     const turn = ++turns.current;
-    Promise.all([parseList(text), decidedBy(ownOrganization.value)]).then(
-      ([list, decided]) => turn === turns.current && use(list, turn, decided),
-      refusal.fail,
-    );
+    parseList(text).then((list) => turn === turns.current && use(list, turn), refusal.fail);
   };
   const submit = () =>
-    read((list, turn, decided) =>
-      isSingle(list) ? begin(without(formFor(list.items[0].monitor), decided, list.columns), true) : setAsked({ text, turn, list }),
-    );
+    read((list, turn) => (isSingle(list) ? begin(formFor(list.items[0].monitor), true) : setAsked({ text, turn, list })));
   useEffect(() => {
     if (firstTarget.text) submit();
     firstTarget.text = '';
@@ -131,7 +125,7 @@ function Paste({ schema, begin }) {
   const choose = (type) => {
     const target = text.trim().split('\n')[0],
       typed = blankForm({ name: nameOf(target), type, target });
-    read((list, _, decided) => begin(without(formFor(list.items[0]?.monitor ?? typed, type), decided, list.columns), false));
+    read((list) => begin(formFor(list.items[0]?.monitor ?? typed, type), false));
   };
   return (
     <>

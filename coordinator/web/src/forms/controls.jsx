@@ -169,7 +169,7 @@ function LimitedSwitch(props) {
       </Field>
       {isOn && (
         <Control
-          schema={{ type: 'integer', default: value === undefined ? schema.default : undefined }}
+          schema={{ type: 'integer', default: value === undefined && schema.default !== true ? schema.default : undefined }}
           label={t('form_limit', { name: label })}
           hint={t('form_limit_hint')}
           value={typeof value === 'boolean' ? undefined : value}

@@ -70,7 +70,8 @@ export default {
   'request.connect_to': 'URL のホストの代わりに接続する「ホスト:ポート」です。リクエストと TLS の検証には URL のホストを使います。',
   'request.http_version':
     '「自動」では、TLS でネゴシエートできれば 2、それ以外は 1.1 を使います。http:// で 2 を選ぶと、最初から HTTP/2 で通信します。',
-  'request.compression': '圧縮されたボディ（gzip、deflate）を要求します。評価には展開後のボディを使います。',
+  'request.compression':
+    '圧縮されたボディ（gzip、deflate）を要求します。評価には展開後のボディを使います。http では、ヘッダーの条件や Accept-Encoding、Range がなければ既定で有効です。',
   'request.cookies':
     'ブラウザーと同じように、リダイレクトの間 Cookie を保持します。チェックが終わると破棄します。follow: true で Cookie ヘッダーがない場合は、既定で有効です。',
   'request.packets': '1 回のチェックで送るパケットの数です。',
@@ -162,7 +163,8 @@ export default {
   'expect.final_url': '最後に到達する必要がある URL です。',
   'expect.final_status': '最後のレスポンスで正常とするステータスコードです。空欄の場合は 2xx です。',
   'expect.max_hops': '許容するリダイレクトの最大回数です。',
-  'expect.allow_downgrade': 'https から http へのリダイレクトを許可します。その後は認証情報を送信しません。',
+  'expect.allow_downgrade':
+    'https から http へのリダイレクトを許可します。その後は認証情報を送信しません。リダイレクトを追跡する http では既定で有効です。',
   'expect.foreign_hosts': 'allow（許可）、forbid（禁止）、またはリダイレクト先として許可するホスト名を指定します。',
   'expect.working_addresses':
     'すべてのアドレスをチェックする場合に、正常なアドレスがこれより少ないとダウンになります。数または all で指定します。デフォルトは 1 です。',
