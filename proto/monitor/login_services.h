@@ -29,8 +29,8 @@ enum login_service {
 /* The service that begins a connection with the N bytes of DATA. */
 enum login_service login_service_of_greeting(const void *data, size_t n);
 /* The service of the tcp or tls monitor M, inferred from request.starttls, the greeting that its
- * dialogue expects, or its port. The default greeting does not count, because the server cannot tell
- * such a check from a plain one. */
+ * dialogue expects, or its port. The default greeting does not count, because the server cannot
+ * tell such a check from a plain one. */
 enum login_service login_service_of_monitor(const struct monitor *m);
 /* The options of `monitor add` for a check that needs a response from the service at PORT. NULL: it
  * is no such service. */
