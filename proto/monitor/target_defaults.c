@@ -172,7 +172,7 @@ void target_defaults_drop_outdated(json_t *edited, const struct monitor *stored)
 	for (const struct target_default *row = rows; row < rows + ARRAY_LEN(rows); row++) {
 		const json_t *value = value_of(row, edited);
 
-		if (stored->type == row->kind && json_equal(value, value_of(row, before)) &&
+		if (stored->type == (int)row->kind && json_equal(value, value_of(row, before)) &&
 			is_outdated(row, before, edited, value))
 			json_object_del(monitor_own_object(edited, row->group), row->name);
 	}
