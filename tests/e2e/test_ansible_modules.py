@@ -8,6 +8,7 @@ from socket import create_server
 from lab import BUILD, ROOT, Lab, check, equal, free_port, write
 from needs import needs
 from playbook import local
+from released import NOW, Released
 
 MONITOR, PROBE, QUORUM = "quorate.quorate.monitor", "quorate.quorate.probe", "quorate.quorate.quorum"
 HEADER = "Bearer of-nobody-elses-business"
@@ -166,3 +167,18 @@ def test_ansible_quorum(lab: Lab) -> None:
     says(results[4], "votes are missing", "web (0 of 1 seats vote, 1 are needed)")
     lab.secret(results[7]["join"])
     equal([(p["name"], p["region"]) for p in c.api.items("/api/v1/probes")], [("tokyo-1", "kyoto")], "what is left")
+
+
+@needs("released", seconds=5)
+def test_ansible_monitor_defaults(lab: Lab) -> None:
+    """The module's monitor has the current defaults. At a coordinator of the previous release, it fails before any change."""
+    c = lab.coordinator()
+    task = (MONITOR, {"url": f"http://127.0.0.1:{c.port}", "api_key_file": os.path.join(c.dir, "admin.key"), "name": "shop", "type": "http",
+                      "target": "https://a.test/"})
+    Released().run(c).start()
+    says(local(lab, [task])[0], f"version {c.api.must('GET', '/api/v1/status')['version']},", "nothing was changed")
+    equal(c.api.items("/api/v1/monitors"), [], "the monitors of the previous release")
+    c.stop()
+    NOW.run(c).start()
+    equal(outcome(local(lab, [task, task])), ["changed", "ok"], "two runs after the upgrade")
+    equal(c.api.must("GET", "/api/v1/monitors/shop")["expect"], {"follow": True, "allow_downgrade": True}, "the defaults")
