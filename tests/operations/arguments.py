@@ -71,6 +71,7 @@ PATH: dict[str, Callable[[Turn], str]] = {
 
 # Booleans and enumerations need no row, and `cursor` is taken from the previous page.
 QUERY: dict[str, Callable[[Turn], object]] = {
+    "defaults": lambda t: "0.11",
     "at": lambda t: t.time(0, -3600),
     "channel": channel_name,
     "digest": lambda t: t.recall("digest", "job_fails"),
