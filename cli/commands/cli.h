@@ -195,10 +195,10 @@ ssize_t cli_read_secret(struct cli *cli, const char *prompt, char *out, size_t r
 #define SELECTOR_OPTIONS \
 	{"service", 0, "SERVICE", "monitors of this service; may be repeated"}, \
 	{"label", 0, "NAME=VALUE", "monitors with this label; may be repeated, and all must match"}, \
-	{"match", 0, "all|any", "whether a monitor must match all of names, services and labels; default: any"}
+	{"match", 0, "all|any", "whether a monitor must match all of names, services and labels; default: all for services with labels and no names, else any"}
 #define MAINTENANCE_SCOPE \
 	SELECTOR_OPTIONS, \
-	{"org", 0, "ORG", "all monitors of this organization"}, \
+	{"org", 0, "ORG", "all monitors of this organization, or those selected in it; '*': select in all"}, \
 	{"reason", 0, "TEXT", "the reason"}
 /* clang-format on */
 /* Builds from the options the body of a request that covers monitors for a time. Returns NULL

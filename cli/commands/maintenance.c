@@ -80,31 +80,6 @@ json_t *cli_named_coverage(struct cli *cli, const struct args *args)
 	return body;
 }
 
-/*
- * If MT recurs and has no time zone, sets that of its organization, or else that of the API
- * key's organization. A coordinator of 0.10.0 would use UTC. Returns an enum cli_exit.
- */
-static int use_local_zone(struct cli *cli, json_t *mt)
-{
-	if (json_array_size(json_object_get(mt, "every")) == 0 || member_text(mt, "zone"))
-		return CLI_OK;
-	json_t *list = cli_list(cli, 0, "GET /organizations"),
-	       *items = json_object_get(list, "items"), *o;
-	const char *zone = NULL, *own = NULL;
-	size_t i;
-
-	json_array_foreach (items, i, o) {
-		const char *name = member_text_or_empty(o, "name");
-		if (text_same(name, member_text(mt, "organization")))
-			zone = member_text(o, "time_zone");
-		if (text_same(name, ORGANIZATION_DEFAULT) || json_array_size(items) == 1)
-			own = member_text(o, "time_zone");
-	}
-	if (zone || own)
-		json_object_set_new(mt, "zone", json_string(zone ? zone : own));
-	return cli_finish(list);
-}
-
 /* ---- describing a maintenance */
 
 static char *describe_labels(const json_t *labels)
@@ -132,6 +107,8 @@ char *cli_coverage_words(const json_t *mt)
 
 	if (several)
 		organization = several;
+	else if (text_same(organization, "*"))
+		organization = "all organizations";
 	char *out = mem_printf("%s%s%s%s%s%s%s%s%s", monitors, *monitors && *services ? glue : "",
 		*services ? "service " : "", services,
 		(*monitors || *services) && *labels ? glue : "", *labels ? "label " : "", labels,
@@ -170,7 +147,7 @@ char *cli_covered_words(const json_t *object)
 	several = value_join(owners, ", ");
 	out = mem_printf("monitors: %s%s; organization%s: %s", names, rest,
 		json_array_size(owners) > 1 ? "s" : "",
-		value_text(object, "organization", several));
+		owners ? several : value_text(object, "organization", ""));
 	free(names);
 	free(several);
 	return out;
@@ -245,11 +222,13 @@ int cli_add_coverage(struct cli *cli, const char *request,
 
 	if (!body)
 		return CLI_USAGE;
-	if (use_local_zone(cli, body) != CLI_OK) {
-		json_decref(body);
-		return CLI_FAILED;
-	}
-	json_t *response = cli_call(cli, body, request);
+	/* A coordinator of the previous release can still silence named monitors during an outage. */
+	bool is_plain = !value_at(body, "services") && !value_at(body, "labels") &&
+			!value_at(body, "every");
+	char *call = mem_printf("%s%s", request, is_plain ? "" : CURRENT_DEFAULTS);
+	json_t *response = cli_call(cli, body, call);
+
+	free(call);
 	cli_show(cli, json_incref(response), print);
 	cli_note_covered(cli, response);
 	return cli_finish(response);
@@ -281,7 +260,7 @@ static int set_cb(struct cli *cli, json_t *mt, void *fields)
 	if (once && json_object_get(fields, "for"))
 		json_object_del(mt, "to");
 	change_merge(mt, fields);
-	return once && status == CLI_OK ? use_local_zone(cli, mt) : status;
+	return status;
 }
 
 static int command_maintenance_set(struct cli *cli, const struct args *args)
@@ -372,7 +351,7 @@ const struct command maintenance_commands[] = {
 	{"maintenance", "start", "[MONITOR...]", 0, ARGS_MAX, .options = maintenance_start_options,
 		.run = command_maintenance_start, .summary = "Start a maintenance window now; no alert opens until it ends",
 		.details = "  quorate maintenance start shop --for 2h --reason 'new database'\n"
-			"  quorate maintenance start --service shop --label env=staging --match all --for 30m\n\n"
+			"  quorate maintenance start --service shop --label env=staging --for 30m\n\n"
 			"Checks continue, and an outage that began earlier still counts. When the window ends, each monitor "
 			"is checked again, and remaining failures raise alerts."},
 	{"maintenance", "add", "[MONITOR...]", 0, ARGS_MAX, .options = maintenance_add_options, .run = command_maintenance_add,

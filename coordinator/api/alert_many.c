@@ -7,6 +7,7 @@
 #include "coordinator/alerts/people.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/coverage.h"
+#include "coordinator/registry/object.h"
 #include "coordinator/registry/receivers/customer_routes.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
@@ -60,7 +61,7 @@ static bool selects_monitors(const struct selection *s)
 	return c->organization || c->monitors.n > 0 || c->services.n > 0 || c->labels.n > 0;
 }
 
-/* coverage_check() has limited the selector to the caller's organizations. */
+/* coverage_check_draft() has limited the selector to the caller's organizations. */
 static bool selects(void *arg, const struct alert *alert)
 {
 	const struct api_request *r = arg;
@@ -83,8 +84,11 @@ static void check_selection(struct api_request *r, struct selection *s, struct p
 		json_decref(seen);
 		json_decref(open);
 	}
+	coverage_fill_in_match(&s->about, r->body);
 	if (selects_monitors(s))
-		coverage_check(r->coordinator->registry, &s->about, caller_scope(r), p);
+		coverage_check_draft(&(struct draft){.registry = r->coordinator->registry,
+					     .scope = caller_scope(r)},
+			NULL, &s->about, p);
 	else if (s->alerts.n == 0)
 		problems_add(p, "alerts",
 			"nothing is selected; accepted: alerts, monitors, services, labels, or a whole organization");

@@ -27,7 +27,9 @@ void coverage_describe(struct registry *r, const struct coverage *c, json_t *out
 	if (c->monitors.n > 0)
 		json_object_set_new(out, "monitors", names_of(r, c));
 	coverage_report(r, c, out);
-	coverage_warn(c, out);
+	coverage_state_match(out);
+	if (!c->organization)
+		coverage_state_owner(out);
 }
 
 void coverage_describe_others(struct api_request *r, const struct coverage *c, json_t *out)
@@ -38,7 +40,7 @@ void coverage_describe_others(struct api_request *r, const struct coverage *c, j
 	size_t i;
 
 	if (caller_scope(r) || !r->body || json_object_get(r->body, "organization") ||
-		c->services.n + c->labels.n == 0)
+		!coverage_is_generic(c))
 		return;
 	names = coverage_organizations(r->coordinator->registry, &anywhere);
 	json_array_foreach (names, i, name)
@@ -140,7 +142,7 @@ static const struct route routes[] = {
 		.gives = "[maintenance]", .view = &view,
 		.summary = "All maintenances, with their current or next window, in order of creation."},
 	{"POST", API_V1 "/maintenances", "createMaintenance", ROLE_RESPONDER, object_create, .by_organization = true,
-		.takes = "maintenance", .body_max_bytes = BODY_LARGE_BYTES, .gives = "maintenance", .status = 201,
+		.query = "defaults", .takes = "maintenance", .body_max_bytes = BODY_LARGE_BYTES, .gives = "maintenance", .status = 201,
 		.statuses = "422 503", .view = &view,
 		.summary = "Schedules a one-time or recurring maintenance: its monitors are checked, but no alert opens."},
 	{"GET", API_V1 "/maintenances/{maintenance}", "getMaintenance", ROLE_VIEWER, object_get, .by_organization = true,

@@ -17,8 +17,9 @@ static const struct route routes[] = {
 		.gives = "[mute]", .view = &view,
 		.summary = "The mutes that are in effect, in the order of their creation."},
 	{"POST", API_V1 "/mutes", "createMute", ROLE_RESPONDER, object_create,
-		.by_organization = true, .takes = "mute", .body_max_bytes = BODY_LARGE_BYTES,
-		.gives = "mute", .status = 201, .statuses = "422 503", .view = &view,
+		.by_organization = true, .query = "defaults", .takes = "mute",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "mute", .status = 201,
+		.statuses = "422 503", .view = &view,
 		.summary = "Stops the notifications about monitors for a time. Alerts, reports and "
 			   "status pages are not affected."},
 	{"DELETE", API_V1 "/mutes/{mute}", "deleteMute", ROLE_RESPONDER, object_delete,

@@ -74,7 +74,7 @@ static const struct route routes[] = {
 		.view = &view,
 		.summary = "All service level objectives (SLOs), with their remaining error budgets, in order of creation."},
 	{"POST", API_V1 "/objectives", "createObjective", ROLE_EDITOR, object_create, .by_organization = true, .takes = "objective",
-		.body_max_bytes = BODY_LARGE_BYTES, .gives = "objective", .status = 201, .statuses = "422 503", .view = &view,
+		.query = "defaults", .body_max_bytes = BODY_LARGE_BYTES, .gives = "objective", .status = 201, .statuses = "422 503", .view = &view,
 		.summary = "Defines a service level objective."},
 	{"GET", API_V1 "/objectives/{objective}", "getObjective", ROLE_VIEWER, object_get, .by_organization = true,
 		.gives = "objective", .view = &view, .summary = "One objective, with its remaining error budget."},

@@ -221,6 +221,10 @@ static void note_warnings(struct api_request *r, const struct staged *staged)
 	json_decref(r->warnings);
 	r->warnings = json_object();
 	empty_selectors_warn(r->coordinator->registry, staged->type, staged->now, r->warnings);
+	if (staged->type->coverage)
+		coverage_warn_of_defaults(r->coordinator->registry, caller_scope(r),
+			(const void *)((const char *)staged->now + staged->type->coverage), r->body,
+			r->warnings);
 	review_warn_of_installation(r->coordinator, staged, r->warnings);
 }
 

@@ -67,13 +67,13 @@ static json_t *page_json(struct api_request *r, const void *object, bool listed)
 	for (size_t i = 0; i < page->components.n; i++) {
 		struct coverage about = component[i].about;
 		about.organization = page->organization;
+		coverage_state_match(json_array_get(components, i));
 		if (listed)
 			continue;
 		coverage_describe(r->coordinator->registry, &about, json_array_get(components, i));
 		/* Clients send components back as they got them, and the schema refuses unknown
 		 * members. */
 		json_object_del(json_array_get(components, i), "covered");
-		json_object_del(json_array_get(components, i), "warnings");
 		/* The components of a notice are names, which select no monitors. */
 		if (json_is_object(json_array_get(json_object_get(r->body, "components"), 0)))
 			coverage_describe_others(r, &about, json_array_get(components, i));
@@ -333,7 +333,7 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/status-pages", "listStatusPages", ROLE_VIEWER, object_list,
 		.by_organization = true, .gives = "[status_page]", .view = &status_page_view,
 		.summary = "The status pages of organizations, in the order of their names."},
-	{"POST", API_V1 "/status-pages", "createStatusPage", ROLE_EDITOR, object_create, .by_organization = true,
+	{"POST", API_V1 "/status-pages", "createStatusPage", ROLE_EDITOR, object_create, .by_organization = true, .query = "defaults",
 		.takes = "status_page", .body_max_bytes = BODY_LARGE_BYTES, .gives = "status_page", .status = 201,
 		.statuses = "422 503", .view = &status_page_view, .summary = "Creates a status page."},
 	{"GET", API_V1 "/status-pages/{page}", "getStatusPage", ROLE_VIEWER, object_get, .by_organization = true,

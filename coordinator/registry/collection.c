@@ -215,6 +215,8 @@ void *objects_insert(struct registry *r, const struct object_type *type, void *t
 		return take;
 	}
 	owned_remove(c, type, e->object);
+	collection_count_add(c, object_owner(type, e->object), -1);
+	collection_count_add(c, object_owner(type, take), 1);
 	if (type->clear)
 		type->clear(e->object);
 	schema_clear(type->schema, e->object);

@@ -371,15 +371,12 @@ static void check_owner(struct coverage *c, const char *scope, struct problems *
 void coverage_check_draft(const struct draft *d, const struct object_type *type, struct coverage *c,
 	struct problems *p)
 {
+	if (type && type->coverage)
+		coverage_fill_in(d, type, p);
 	if (!c->organization && !names_any(c))
 		problems_add(p, "monitors",
 			"nothing is selected; accepted: monitors, services, labels, or a whole "
 			"organization");
 	check_owner(c, d->scope, p);
 	resolve_monitors(d, type, c, p);
-}
-
-void coverage_check(struct registry *r, struct coverage *c, const char *scope, struct problems *p)
-{
-	coverage_check_draft(&(struct draft){.registry = r, .scope = scope}, NULL, c, p);
 }

@@ -4,7 +4,6 @@
 #include "coordinator/registry/coverage.h"
 
 #include "coordinator/registry/internal.h"
-#include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 
@@ -90,15 +89,6 @@ void coverage_report(struct registry *r, const struct coverage *c, json_t *out)
 	}
 	json_object_update_new(out, found);
 	free(key);
-}
-
-void coverage_warn(const struct coverage *c, json_t *out)
-{
-	if (!coverage_is_union(c))
-		return;
-	json_add_warning(out, "match",
-		json_string(tr(
-			"a monitor is selected if it matches any one of monitors, services and labels; 'match: all' (--match all) requires all of them")));
 }
 
 /* The name of the monitor with the id TEXT; TEXT itself if it was removed, or belongs to another

@@ -177,11 +177,21 @@ static void stamp(
 			d->old ? *(char **)OBJECT_MEMBER(d->old, author) : t->name);
 }
 
+/* A selector that only names monitors needs no owner, and gets one with its first service or
+ * label. */
+static bool gets_first_owner(const struct object_type *type, const struct draft *d)
+{
+	return type->coverage && !object_owner(type, d->old) &&
+	       !coverage_is_generic(OBJECT_MEMBER(d->old, type->coverage)) &&
+	       coverage_is_generic(OBJECT_MEMBER(d->object, type->coverage));
+}
+
 static void check_owner(const struct object_type *type, const struct draft *d, struct problems *p)
 {
 	if (!object_is_owned(type, d->object, d->scope))
 		scope_refuse(d->scope, false, "", "organization", p);
-	else if (d->old && !text_same(object_owner(type, d->old), object_owner(type, d->object)))
+	else if (d->old && !text_same(object_owner(type, d->old), object_owner(type, d->object)) &&
+		 !gets_first_owner(type, d))
 		problems_add(p, "organization",
 			"%s '%s' cannot move to another organization; remove it first", type->noun,
 			label(type, d->old));

@@ -118,7 +118,7 @@ struct field {
 	const char *fallback;
 	/* The documented default for user input, if the object's decoder applies a different one
 	 * there. Messages and stored documents keep `fallback`, because older versions assume
-	 * it. NULL: both are the same. */
+	 * it. NULL: both are the same; "null": it depends on other fields. */
 	const char *input_fallback;
 	/* A description of the accepted values; NULL: derived from type, min, max and names. */
 	const char *accepts;

@@ -133,7 +133,7 @@ static json_t *describe_field(const struct field *f, const struct field *selecto
 		set(out, "x-only", variant_names(f, selector));
 	if (f->refers != NULL)
 		set(out, "x-refers-to", json_string(f->refers));
-	if (fallback != NULL)
+	if (fallback != NULL && !json_is_null(fallback))
 		set(out, "default", fallback);
 	if ((f->flags & FIELD_READONLY) != 0)
 		set(out, "readOnly", json_true());

@@ -130,8 +130,8 @@ def tour(lab: Lab, released: Released, programs: Programs, coordinator: Coordina
         status = int(argv.pop(0)[1:]) if argv[0].startswith("!") else 3 if "--exit-code" in argv else 0
         argv = [word.replace("{id}", first).replace("{last}", last) for word in argv]
         done = programs.quorate(lab, coordinator, *argv, input=input)
-        if "whose defaults differ" in done.stderr:  # the tour needs the monitors, so the coordinator's own version creates them
-            check(argv[0] in ("apply", "discover") or argv[:2] == ["monitor", "add"], f"quorate {shlex.join(argv)}: {done.stderr}")
+        if "whose defaults differ" in done.stderr:  # the tour needs the objects, so the coordinator's own version creates them
+            check(argv[0] in ("apply", "discover") or argv[1] in ("add", "start", "exclude"), f"quorate {shlex.join(argv)}: {done.stderr}")
             done = released.quorate(lab, coordinator, *argv, input=input)
         if argv[0] == "dashboard" and "was built without the dashboard" in done.stderr:  # as all released coordinators are
             status = 1

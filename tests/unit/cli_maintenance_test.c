@@ -45,7 +45,7 @@ static void what_is_asked_for(void **state UNUSED)
 		struct ran r = run_words(cases[i].words);
 		recorded_stop(&server);
 		assert_int_equal(r.status, CLI_OK);
-		assert_contains(server.request[0], "POST /api/v1/maintenances HTTP/1.1");
+		assert_contains(server.request[0], "POST /api/v1/maintenances");
 		body = strstr(server.request[0], "\r\n\r\n");
 		assert_non_null(body);
 		assert_string_equal(body + 4, cases[i].body);

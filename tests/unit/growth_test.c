@@ -135,7 +135,7 @@ static void test_periods_of_other_customers_are_not_examined(void **state)
 static void test_oldest_of_equal_mutes_applies_with_and_without_owner(void **state)
 {
 	static const char *const selectors[] = {
-		"'organization': 'customer-0'", "'services': ['web']"};
+		"'organization': 'customer-0'", "'organization': '*', 'services': ['web']"};
 	struct coordinator_kit *k = *state;
 	struct registry *r = k->c.registry;
 	char to[TIME_TEXT_SIZE];

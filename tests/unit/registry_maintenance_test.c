@@ -161,19 +161,23 @@ static void test_whom_it_covers(void **state)
 		{"{\"monitors\": [\"shop\"], \"for\": \"2h\"}", NULL, "s"},
 		{"{\"monitors\": \"s-1\", \"for\": \"2h\"}", NULL, "s"}, /* its external_id */
 		{"{\"monitors\": [\"shop\", \"own\"], \"for\": \"2h\"}", NULL, "so"},
-		{"{\"services\": [\"checkout\"], \"for\": \"2h\"}", NULL, "so"},
+		{"{\"services\": [\"checkout\"], \"for\": \"2h\"}", NULL, "o"},
+		{"{\"services\": [\"checkout\"], \"organization\": \"*\", \"for\": \"2h\"}", NULL,
+			"so"},
+		{"{\"services\": [\"checkout\"], \"organization\": \"*\", \"for\": \"2h\"}", "acme",
+			"s"},
 		{"{\"services\": [\"checkout\"], \"for\": \"2h\"}", "acme", "s"},
 		{"{\"services\": [\"checkout\"], \"organization\": \"acme\", \"for\": \"2h\"}",
 			NULL, "s"},
 		{"{\"services\": [\"none\"], \"for\": \"2h\"}", NULL, ""},
-		{"{\"labels\": {\"team\": \"web\"}, \"for\": \"2h\"}", NULL, "sb"},
-		{"{\"labels\": {\"team\": \"web\", \"tier\": \"gold\"}, \"for\": \"2h\"}", NULL,
+		{"{\"labels\": {\"team\": \"web\"}, \"for\": \"2h\"}", "acme", "sb"},
+		{"{\"labels\": {\"team\": \"web\", \"tier\": \"gold\"}, \"for\": \"2h\"}", "acme",
 			"s"},
 		{"{\"labels\": {\"team\": \"we\"}, \"for\": \"2h\"}", NULL, ""},
 		{"{\"organization\": \"acme\", \"for\": \"2h\"}", NULL, "sb"},
 		{"{\"organization\": \"default\", \"for\": \"2h\"}", NULL, "o"},
 		{"{\"monitors\": [\"blog\"], \"services\": [\"checkout\"], \"for\": \"2h\"}", NULL,
-			"sbo"}, /* any of them */
+			"sb"}, /* any of them, in the organization of the monitor */
 	};
 	static const char *const names[] = {"shop", "blog", "own"};
 	struct world *w = *state;
@@ -345,7 +349,7 @@ static void test_of_several_the_last_to_end(void **state)
 
 	three_monitors(w);
 	add(w, "{\"monitors\": [\"shop\"], \"for\": \"2h\"}", NULL);
-	longest = add(w, "{\"services\": [\"checkout\"], \"for\": \"3h\"}", NULL);
+	longest = add(w, "{\"services\": [\"checkout\"], \"for\": \"3h\"}", "acme");
 	add(w, "{\"organization\": \"acme\", \"for\": \"1h\"}", NULL);
 	assert_ptr_equal(of(w, "shop"), longest);
 	assert_true(step(w, 2 * HOUR + 60000));

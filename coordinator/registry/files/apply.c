@@ -7,7 +7,6 @@
 #include "coordinator/registry/names/empty_selectors.h"
 #include "coordinator/registry/reporting/listings.h"
 #include "coordinator/registry/maintenance.h"
-#include "coordinator/registry/reporting/objectives.h"
 
 #include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
@@ -122,10 +121,6 @@ json_t *apply_add_object_result(struct applying *a, const struct object_type *ty
 	if (kind != PLAN_REMOVE)
 		listings_warn_of_former(a->registry, type, object, result);
 	transaction_leave(a->request.transaction);
-	if (c && kind != PLAN_REMOVE)
-		coverage_warn(c, result);
-	if (type == &objective_type && kind != PLAN_REMOVE)
-		coverage_warn(&((const struct objective *)object)->about, result);
 	if (type == &maintenance_type)
 		add_schedule(result, object);
 	free(title);
@@ -215,8 +210,13 @@ static json_t *index_identities(struct applying *a, const struct object_type *ty
 
 /* Finds the stored object that WRITTEN replaces; each is found once. Problems are reported when the
  * object is staged. */
-static const void *claim_match(struct applying *a, const struct object_type *type, void *written)
+static const void *claim_match(struct applying *a, const struct put *put, void *written)
 {
+	const struct object_type *type = put->type;
+	const struct draft draft = {.registry = a->registry,
+		.scope = a->request.source->scope,
+		.in = put->in,
+		.object = written};
 	struct problems ignored = {0};
 	const void *old = NULL;
 	char *identity;
@@ -225,8 +225,8 @@ static const void *claim_match(struct applying *a, const struct object_type *typ
 
 	transaction_enter(a->request.transaction);
 	if (type->coverage)
-		coverage_check(a->registry, OBJECT_MEMBER(written, type->coverage),
-			a->request.source->scope, &ignored);
+		coverage_check_draft(
+			&draft, type, OBJECT_MEMBER(written, type->coverage), &ignored);
 	transaction_leave(a->request.transaction);
 	identity = identity_of(type, written);
 	ids = json_object_get(a->index, identity);
@@ -252,7 +252,7 @@ static bool match(struct applying *a, struct put *put, struct problems *p)
 	void *written = object_new(type);
 	bool stages =
 		schema_decode_at(type->schema, SCHEMA_STRICT, put->in, written, put->path, p) == 0;
-	const void *old = stages ? claim_match(a, type, written) : NULL;
+	const void *old = stages ? claim_match(a, put, written) : NULL;
 
 	put->replaces = old;
 	if (stages && type->check_in_file)
@@ -373,96 +373,15 @@ static void stage(struct applying *a, const struct object_type *type, const json
 			a, object_title(type, staged->old), *source_of(type, staged->old), path, p);
 	result = apply_add_object_result(a, type, staged->kind, staged->now,
 		staged->kind == PLAN_UPDATE ? staged_changes(staged) : NULL);
+	if (type->coverage) {
+		transaction_enter(a->request.transaction);
+		coverage_warn_of_defaults(a->registry, a->request.source->scope,
+			OBJECT_MEMBER(staged->now, type->coverage), in, result);
+		transaction_leave(a->request.transaction);
+	}
 	if (definitions > 1)
 		json_add_warning(result, "name",
 			json_string(tr("is defined more than once; the last definition applies")));
-}
-
-/* ---- selectors without an organization */
-
-enum ownership {
-	OWNER_AS_WRITTEN,
-	OWNER_DEFAULT, /* like the monitors and routes of its file */
-	OWNER_NONE /* it is stored without one already, or names monitors of other organizations */
-};
-
-static bool has_others(const json_t *organizations)
-{
-	const char *first = json_string_value(json_array_get(organizations, 0));
-
-	return json_array_size(organizations) > 1 ||
-	       (first && strcmp(first, ORGANIZATION_DEFAULT) != 0);
-}
-
-/* Services and labels without an organization would select the monitors of all customers, now or
- * later. */
-static enum ownership find_ownership(
-	struct applying *a, const struct object_type *type, void *written)
-{
-	struct coverage *c = OBJECT_MEMBER(written, type->coverage);
-	struct problems problems = {0};
-	json_t *named;
-	char *identity;
-	bool is_shared;
-
-	if (c->organization || a->request.source->scope || c->services.n + c->labels.n == 0)
-		return OWNER_AS_WRITTEN;
-	coverage_check(a->registry, c, NULL, &problems);
-	identity = identity_of(type, written);
-	named = c->monitors.n > 0 ? coverage_organizations(a->registry,
-					    &(struct coverage){.monitors = c->monitors})
-				  : NULL;
-	is_shared = json_array_size(json_object_get(a->index, identity)) > 0 || has_others(named);
-	json_decref(named);
-	free(identity);
-	return is_shared ? OWNER_NONE : OWNER_DEFAULT;
-}
-
-/* ORGANIZATIONS: those that have matching monitors. */
-static void warn_of_owner(json_t *result, enum ownership ownership, const json_t *organizations)
-{
-	char *words = value_words(organizations), message[1024];
-	size_t n = json_array_size(organizations);
-
-	if (ownership == OWNER_NONE)
-		tr_format(message, sizeof(message),
-			"missing, so monitors of all organizations are selected (now: %.512s); accepted: an organization, or '*' for all",
-			n > 0 ? words : "-");
-	else
-		tr_format(message, sizeof(message),
-			"missing, so only monitors of 'default' are selected, of those that match in %.512s; accepted: an organization, or '*' for all",
-			words);
-	if (ownership == OWNER_NONE || has_others(organizations))
-		json_add_warning(result, "organization", json_string(message));
-	free(words);
-}
-
-static void stage_selector(struct applying *a, const struct object_type *type, const json_t *in,
-	size_t i, struct problems *p)
-{
-	json_t *own = json_copy((json_t *)(uintptr_t)in), *organizations = NULL;
-	enum ownership ownership = OWNER_AS_WRITTEN;
-	size_t n_results = json_array_size(a->results);
-	struct problems ignored = {0};
-	void *written = object_new(type);
-
-	transaction_enter(a->request.transaction);
-	if (text_same(member_text(in, "organization"), COVERAGE_ANY_ORGANIZATION))
-		json_object_del(own, "organization");
-	else if (schema_decode(type->schema, SCHEMA_STRICT, in, written, &ignored) == 0)
-		ownership = find_ownership(a, type, written);
-	if (ownership != OWNER_AS_WRITTEN)
-		organizations =
-			coverage_organizations(a->registry, OBJECT_MEMBER(written, type->coverage));
-	transaction_leave(a->request.transaction);
-	if (ownership == OWNER_DEFAULT)
-		json_object_set_new(own, "organization", json_string(ORGANIZATION_DEFAULT));
-	stage(a, type, own, i, p);
-	if (organizations && json_array_size(a->results) > n_results)
-		warn_of_owner(json_array_get(a->results, n_results), ownership, organizations);
-	object_free(type, written);
-	json_decref(organizations);
-	json_decref(own);
 }
 
 static void prune(struct applying *a, const struct object_type *type)
@@ -510,8 +429,7 @@ static bool type_step(struct applying *a, const struct object_type *type, bool m
 	if (!a->index)
 		a->index = type->name ? index_names(list) : index_identities(a, type);
 	if (a->at < json_array_size(list)) {
-		(type->coverage ? stage_selector : stage)(
-			a, type, json_array_get(list, a->at), a->at, &problems);
+		stage(a, type, json_array_get(list, a->at), a->at, &problems);
 		add_problems(&a->problems, &problems, monitors_valid);
 		a->at++;
 		return true;

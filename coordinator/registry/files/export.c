@@ -67,6 +67,8 @@ static void to_written(
 			json_object_del(document, f->name);
 		else if (f->type == FIELD_STRINGS && strcmp(f->name, "monitors") == 0)
 			name_monitors(r, value, organization);
+		else if (f->names == coverage_match_names)
+			coverage_state_match(document);
 		else if (f->type == FIELD_OBJECT)
 			to_written(r, f->sub, value, organization);
 		else if (f->type == FIELD_LIST)
@@ -114,10 +116,8 @@ static void add_object(
 	json_t *document = schema_encode(type->schema, SCHEMA_REDACT, object);
 
 	to_written(r, type->schema, document, object_owner(type, object));
-	if (type->coverage && !object_owner(type, object) &&
-		(json_object_get(document, "services") || json_object_get(document, "labels")))
-		json_object_set_new(
-			document, "organization", json_string(COVERAGE_ANY_ORGANIZATION));
+	if (type->coverage)
+		coverage_state_owner(document);
 	if (type == &receivers_type)
 		add_receivers(lists, registry_receivers(r, object_owner(type, object)), document);
 	else

@@ -80,6 +80,7 @@ static void decode(const struct draft *d, struct problems *p)
 
 	if (schema_decode(&objective_schema, SCHEMA_STRICT, d->in, o, p) == -1)
 		return;
+	coverage_fill_in_match(c, d->in);
 	if (!c->organization && c->monitors.n > 0)
 		first = staged_monitor(r, scope, c->monitors.item[0]);
 	if (first)
@@ -88,7 +89,7 @@ static void decode(const struct draft *d, struct problems *p)
 		with_old.old = find_replaced(d, o);
 	if (with_old.old)
 		mem_set(&c->organization, object_owner(&objective_type, with_old.old));
-	else if (!c->organization && scope_is_wide(scope) && (c->services.n || c->labels.n))
+	else if (!c->organization && scope_is_wide(scope) && coverage_is_generic(c))
 		mem_set(&c->organization, ORGANIZATION_DEFAULT);
 	coverage_check_draft(&with_old, &objective_type, c, p);
 	if (c->organization)

@@ -188,12 +188,13 @@ bool status_component_has(const struct status_page *page, const struct status_co
 static void check_component(const struct draft *d, size_t i, struct problems *p)
 {
 	const struct status_page *page = d->object;
-	const struct status_component *component =
-		(struct status_component *)page->components.item + i;
+	struct status_component *component = (struct status_component *)page->components.item + i;
 	struct coverage about = within(page, component);
 	struct problems own = {0};
 	char path[40];
 
+	coverage_fill_in_match(
+		&component->about, json_array_get(json_object_get(d->in, "components"), i));
 	snprintf(path, sizeof(path), "components[%zu]", i);
 	if (about.monitors.n + about.services.n + about.labels.n == 0)
 		problems_add_at(p, path, "monitors",

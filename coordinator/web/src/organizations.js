@@ -12,7 +12,8 @@ export const organizations = signal(/** @type {Map<string, string>} */ (new Map(
 /** @param {string} name */
 export const organizationTitle = (name) => organizations.value.get(name) ?? name;
 /** The titles of those that X names. @param {{ organization?: string | null, organizations?: string[] | null }} x */
-export const organizationTitles = (x) => (x.organization ? [x.organization] : (x.organizations ?? [])).map(organizationTitle).join(', ');
+export const organizationTitles = (x) =>
+  (x.organization && x.organization !== '*' ? [x.organization] : (x.organizations ?? [])).map(organizationTitle).join(', ');
 
 const namesakes = computed(() => Map.groupBy(monitors.value, (m) => m.name));
 /** The name of M, with its customer if another one has such a monitor. @param {{ name: string, organization: string }} m @param {(name: string) => string} [shorten] */

@@ -23,7 +23,7 @@ import {
   withForm,
   withValue,
 } from './schemas.js';
-import { CRITERION_HELP, Matches, NEW_SELECTOR, isSelector } from './selector.jsx';
+import { ALL_ORGANIZATIONS, CRITERION_HELP, Matches, isSelector } from './selector.jsx';
 import { browserZone } from './time_zones.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { FormOptions, Refusal, Schema } from './types' */
@@ -122,7 +122,7 @@ function items(c, node, schema) {
           </Group>
         );
       })}
-      <button type="button" onClick={() => write([...list, isSelector(schema) ? NEW_SELECTOR : {}])}>
+      <button type="button" onClick={() => write([...list, {}])}>
         {t('form_add_item', { name: noun.toLowerCase() })}
       </button>
     </>
@@ -239,12 +239,13 @@ export function SchemaForm({ schema: wanted, value, write, first, parts = {}, ..
   if (!plain) return <Problem error={error} />;
   const schema = withForm(plain, value);
   const front = [...new Set([...(first ?? Object.keys(schema.properties ?? {})), ...(schema.required ?? [])])];
+  const named = textAt(value, 'organization');
   /** @type {Context} */
   const c = {
     ...options,
     words: join(formOf(plain, value) ?? '', options.words ?? (typeof wanted === 'string' ? wanted : '')), // such as telegram.channels
     organization:
-      textAt(value, 'organization') ??
+      (named === ALL_ORGANIZATIONS ? undefined : named) ??
       options.organization ??
       (schema.properties?.organization?.default ? ownOrganization.value : undefined),
     variant: textAt(value, schema['x-selector'] ?? ''),

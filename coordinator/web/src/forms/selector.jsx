@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Selectors of monitors, which maintenances, exclusions, SLOs, routes and the components of status pages share.
 import { useMemo } from 'preact/hooks';
+import { session } from '../api.js';
 import { number, t } from '../i18n.js';
 import { distinctName, organizations, ownOrganization, severalOrganizations } from '../organizations.js';
 import { monitors } from '../store.js';
@@ -20,8 +21,20 @@ export const SELECTOR_FIELDS = ['organization', 'monitors', 'services', 'labels'
 /** The schemas' help explains how to write names in files. Keys of the catalogue. @type {Record<string, string>} */
 export const CRITERION_HELP = { monitors: '', services: 'select_h_services', labels: 'select_h_labels' };
 
-/** The API's default is "any", but people expect each further criterion to narrow the selection. */
-export const NEW_SELECTOR = { match: 'all' };
+export const ALL_ORGANIZATIONS = '*';
+
+/** @param {Selector} x */
+const hasLabels = (x) => Object.keys(x.labels ?? {}).length > 0;
+/** @param {Selector} x */
+const isGeneric = (x) => Boolean(x.services?.length) || hasLabels(x);
+
+/** The previews show what coverage_defaults.c will fill in. Forms do not send these two. @param {Selector} x */
+const matchOf = (x) => x.match ?? (x.services?.length && hasLabels(x) && !x.monitors?.length ? 'all' : 'any');
+/** @param {Selector} x */
+function defaultOwner(x) {
+  if (x.organization === ALL_ORGANIZATIONS || !isGeneric(x)) return undefined;
+  return monitors.value.find((m) => m.id === x.monitors?.[0] || m.name === x.monitors?.[0])?.organization ?? ownOrganization.value;
+}
 
 /** @param {Schema} schema */
 export const isSelector = ({ properties }) => Boolean(properties?.match && properties.monitors?.['x-refers-to']);
@@ -50,9 +63,9 @@ function criteriaOf(selector) {
 /** The monitors of ORGANIZATION, or of those that a route names, which SELECTOR matches now. @param {Selector} selector @param {string} [organization] */
 export function matching(selector, organization) {
   const criteria = criteriaOf(selector),
-    combine = selector.match !== 'all' && criteria.length ? 'some' : 'every',
-    owners = selector.organizations?.length ? selector.organizations : [organization];
-  const ofAll = !owners[0] || selector.organizations?.includes('all');
+    combine = matchOf(selector) !== 'all' && criteria.length ? 'some' : 'every',
+    owners = selector.organizations?.length ? selector.organizations : [organization ?? defaultOwner(selector)];
+  const ofAll = !owners[0] || owners[0] === ALL_ORGANIZATIONS || selector.organizations?.includes('all');
   return monitors.value.filter((m) => (ofAll || owners.includes(m.organization)) && criteria[combine]((has) => has(m)));
 }
 
@@ -72,7 +85,7 @@ export function selectorsIn(schema, value) {
  * @param {Selector[]} selectors @param {Selector[]} stored @param {string} [organization]
  */
 export function unmatched(selectors, stored, organization) {
-  const key = (/** @type {Selector} */ x) => JSON.stringify([x.organizations, x.monitors, x.services, x.labels, x.match ?? 'any']);
+  const key = (/** @type {Selector} */ x) => JSON.stringify([x.organizations, x.monitors, x.services, x.labels, matchOf(x)]);
   const sentences = selectors
     .filter((x) => criteriaOf(x).length > 0 && !stored.map(key).includes(key(x)) && matching(x, organization).length === 0)
     .map((x) => t('select_unmatched', { criteria: selectorWords(x) }));
@@ -115,12 +128,14 @@ export function Matches({ selector: { schema, value = {}, write }, organization,
   // An organization alone selects all its monitors, but a component of a status page needs a criterion.
   const mayBeAll = criteria.length === 0 && Boolean(schema.properties?.organization);
   const selects = criteria.length > 0 || (mayBeAll && Boolean(value.organization));
+  // SLOs and components, which have a name, belong to one organization.
+  const mayBeEverywhere = isGeneric(value) && !schema.properties?.name && severalOrganizations.value && !session.value?.organizations;
   return (
     <>
       {criteria.length > 1 && (
         <Field
           {...match}
-          value={value.match ?? 'any'}
+          value={matchOf(value)}
           options={[
             { value: 'all', text: t('select_match_all') },
             { value: 'any', text: t('select_match_any') },
@@ -141,6 +156,19 @@ export function Matches({ selector: { schema, value = {}, write }, organization,
             {t('select_all')}
           </label>
           {fixed && <small>{t(selects ? 'select_all_narrow' : 'select_all_new')}</small>}
+        </p>
+      )}
+      {mayBeEverywhere && (
+        <p class="choices">
+          <label>
+            <input
+              type="checkbox"
+              checked={value.organization === ALL_ORGANIZATIONS}
+              disabled={fixed}
+              onChange={(event) => write(withValue(value, ['organization'], event.currentTarget.checked ? ALL_ORGANIZATIONS : undefined))}
+            />{' '}
+            {t('select_everywhere')}
+          </label>
         </p>
       )}
       {selects ? <Matched selector={value} organization={organization} /> : <p class="matches">{t('select_nothing')}</p>}

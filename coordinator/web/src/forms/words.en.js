@@ -62,6 +62,7 @@ export default {
   o_per_cause: 'One for each cause',
   o_true: 'Yes',
   o_false: 'No',
+  select_everywhere: 'In all organizations',
   select_match_all: 'All of these criteria',
   select_match_any: 'Any of these criteria',
   l_name: 'Name',

@@ -61,6 +61,7 @@ export default {
   o_per_cause: '原因ごと',
   o_true: 'はい',
   o_false: 'いいえ',
+  select_everywhere: 'すべての組織が対象',
   select_match_all: 'すべての条件',
   select_match_any: 'いずれかの条件',
   l_name: '名前',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // What reports depend on: SLOs with their error budgets, excluded periods, and sealed months.
 import { ObjectPage } from '../forms/object_page.jsx';
-import { NEW_SELECTOR, SELECTOR_FIELDS, owner, selectorWords } from '../forms/selector.jsx';
+import { SELECTOR_FIELDS, owner, selectorWords } from '../forms/selector.jsx';
 import { duration, moment, monthName, t } from '../i18n.js';
 import { ifSeveral, organizationTitles, ownOrganization } from '../organizations.js';
 import { percent } from './format.js';
@@ -27,7 +27,7 @@ export const Objectives = () => (
       list: '/objectives',
       one: (id) => `/objectives/${id}`,
       id: (o) => `${o.organization}/${o.name}`,
-      fresh: { organization: ownOrganization.value, ...NEW_SELECTOR },
+      fresh: { organization: ownOrganization.value },
       controls: { organization: owner },
       first: ['name', 'target', 'period', ...SELECTOR_FIELDS],
       heads: ['slo', ...ifSeveral('organization'), 'monitors', 'slo_target', 'available', 'slo_budget'],
@@ -59,7 +59,6 @@ export const Exclusions = () => (
       list: '/exclusions',
       one: (id) => `/exclusions/${id}`,
       fixed: true,
-      fresh: NEW_SELECTOR,
       first: ['reason', 'from', 'to', 'status_pages', ...SELECTOR_FIELDS],
       heads: ['why', ...ifSeveral('organization'), 'monitors', 'from', 'until', 'report_by'],
       row: (x) => [

@@ -4,7 +4,7 @@ import { Wrench } from 'lucide';
 import { may, send } from '../api.js';
 import { ObjectPage } from '../forms/object_page.jsx';
 import { NextRun } from '../forms/next_run.jsx';
-import { NEW_SELECTOR, SELECTOR_FIELDS, selectorWords } from '../forms/selector.jsx';
+import { SELECTOR_FIELDS, selectorWords } from '../forms/selector.jsx';
 import { moment, number, t } from '../i18n.js';
 import { DAYS, dayWords } from '../notifications/days.js';
 import { boxes } from '../notifications/receivers.jsx';
@@ -52,7 +52,7 @@ const MAINTENANCE = {
   role: 'responder',
   list: '/maintenances',
   one: (id) => `/maintenances/${id}`,
-  fresh: { for: '1h', ...NEW_SELECTOR },
+  fresh: { for: '1h' },
   edited: withDuration,
   adjust: withOneEnd,
   first: ['reason', ...SELECTOR_FIELDS, 'from', 'for', 'to', 'announce'],

@@ -6,7 +6,7 @@ import { Group } from '../forms/controls.jsx';
 import { Picker } from '../forms/picker.jsx';
 import { findChoices } from '../forms/references.js';
 import { SchemaForm } from '../forms/schema_form.jsx';
-import { Matched, NEW_SELECTOR, matching, selectorWords } from '../forms/selector.jsx';
+import { Matched, matching, selectorWords } from '../forms/selector.jsx';
 import { t } from '../i18n.js';
 import { Button } from '../ui/button.jsx';
 import { Field, FieldError } from '../ui/field.jsx';
@@ -68,7 +68,7 @@ function AddComponent({ organization, add }) {
           {...{ attributes, search }}
           label={t('sp_add')}
           value={undefined}
-          write={(chosen) => chosen && add({ ...NEW_SELECTOR, ...JSON.parse(String(chosen)) })}
+          write={(chosen) => chosen && add(JSON.parse(String(chosen)))}
         />
       )}
     </Field>
@@ -147,7 +147,7 @@ export function Components({ schema, label, hint, value, write, refusal, organiz
   };
   const addEmpty = () => {
     setExpanded(list.length);
-    write([...list, NEW_SELECTOR]);
+    write([...list, {}]);
   };
   return (
     <Group {...{ label, hint }} error={refusal.sayOwn('components')}>
