@@ -73,7 +73,9 @@ static int read_options(struct cli *cli, const struct args *args, json_t *body)
 
 	cli_set_text(body, "title", args, "title");
 	cli_set_text(body, "language", args, "language");
-	cli_set_text(body, "time_zone", args, "zone");
+	/* An empty zone removes it, whereas an omitted one stays. */
+	if ((text = args_value(args, "zone")))
+		json_object_set_new(body, "time_zone", json_string(text));
 	set_contacts(body, args);
 	if (args_value(args, "people-days"))
 		json_object_set_new(
@@ -92,7 +94,7 @@ static int command_org_add(struct cli *cli, const struct args *args)
 		json_decref(body);
 		return CLI_USAGE;
 	}
-	json_t *response = cli_call(cli, body, "POST /organizations");
+	json_t *response = cli_call(cli, body, "POST /organizations" CURRENT_DEFAULTS);
 
 	cli_print_warnings(cli, args->operand[0], response);
 	return cli_confirm(cli, response, "Organization %s is registered.", args->operand[0]);
@@ -205,7 +207,7 @@ static const struct cli_option remove_options[] = {
 static const struct cli_option org_options[] = {
 	{"title", 0, "TEXT", "display name, for example 'ACME Ltd.'"},
 	{"language", 0, "LANG", "the language of its explanations: en (default) or ja"},
-	{"zone", 0, "ZONE", "its time zone, for example Asia/Tokyo; default: UTC"},
+	{"zone", 0, "ZONE", "its time zone, for example Asia/Tokyo; default: that of 'default'"},
 	{"contact", 0, "TEXT", "a contact: name, address or phone number; may be repeated"},
 	{"people-days", 0, "N",
 		"retention in days of comments and names in closed alerts, and of the audit log"},

@@ -315,7 +315,7 @@ static const struct route routes[] = {
 		.gives = "[organization]", .query = "removed",
 		.summary = "All organizations, with the number of their monitors, probes and keys, and the worst state of a monitor."},
 	{"POST", API_V1 "/organizations", "createOrganization", ROLE_OPERATOR, object_create, .view = &view,
-		.takes = "organization", .body_max_bytes = BODY_LARGE_BYTES, .gives = "organization", .status = 201,
+		.query = "defaults", .takes = "organization", .body_max_bytes = BODY_LARGE_BYTES, .gives = "organization", .status = 201,
 		.statuses = "422 503", .summary = "Registers an organization."},
 	{"GET", API_V1 "/organizations/{organization}", "getOrganization", ROLE_VIEWER, handle_organization_get, .view = &view,
 		.by_organization = true, .gives = "organization", .summary = "One organization, by name."},

@@ -4,7 +4,7 @@ import json
 import re
 
 from browser import Browser, fill, press, value_of
-from lab import Lab, check, equal, wait_for, write
+from lab import Coordinator, Lab, check, equal, wait_for, write
 from needs import needs
 from peers import Site
 from test_dashboard import V1, log_in, look
@@ -20,7 +20,7 @@ JARGON = re.compile(r".*(quorum|seat|\bvot|undetermined|seen from|1 of 1 re|\bro
 def test_maintenance_zone(lab: Lab) -> None:
     """A recurring window gets the local zone by every way, and keeps it."""
     c = lab.coordinator().start()
-    for name, zone in (("default", "Asia/Tokyo"), ("acme", "Europe/Berlin"), ("bare", None)):
+    for name, zone in (("default", "Asia/Tokyo"), ("acme", "Europe/Berlin"), ("bare", "")):
         c.api.must("POST", f"{V1}/organizations", {"name": name, "time_zone": zone})
     c.api.must("POST", f"{V1}/monitors", {"name": "db", "tcp": "db.example.net:5432", "service": "db"})
     nightly = ("--service", "nas", "--every", "day", "--at", "02:00", "--for", "1h")
@@ -55,6 +55,35 @@ def test_maintenance_zone(lab: Lab) -> None:
     once = c.api.must("POST", f"{V1}/maintenances", {"services": ["db"], "for": "1h"})
     c.api.must("PUT", f"{V1}/maintenances/{once['id']}", window)
     equal(sorted(zones()), ["America/Lima", "Asia/Tokyo"], "the zones of an organization in the same file, and of a window that begins to recur")
+
+
+@needs()
+def test_organization_zone(lab: Lab) -> None:
+    """A new organization gets the zone of `default` by every way, and no update, registration or export moves a schedule."""
+    c, other = lab.coordinator().start(), lab.coordinator(name="other").start()
+
+    def zones(of: Coordinator = c) -> dict[str, str | None]:
+        return {o["name"]: o.get("time_zone") for o in of.api.items(f"{V1}/organizations")}
+
+    def run(*words: str, at: Coordinator = c, text: str = "") -> str:
+        done = lab.cli(at, *words, input=text)
+        equal(done.returncode, 0, f"{words}: {done.stderr}")
+        return str(done.stdout)
+
+    c.api.must("POST", f"{V1}/monitors", {"name": "backup", "organization": "older", "heartbeat": "30 3 * * *"})
+    run("apply", "-f", "-", text="organizations: [{name: file}, {name: older}, {name: default, time_zone: Asia/Tokyo}]")
+    run("org", "add", "command")
+    c.api.must("POST", f"{V1}/organizations", {"name": "api"})
+    run("org", "add", "removed")
+    run("org", "set", "removed", "--zone", "")
+    expected = dict.fromkeys(("api", "command", "default", "file"), "Asia/Tokyo") | {"older": None, "removed": None}
+    equal(zones(), expected, "the zones")
+    run("apply", "-f", "-", text="organizations: [{name: default, language: ja}, {name: removed, language: ja}]")
+    c.api.must("PUT", f"{V1}/organizations/api", {"title": "API"})
+    equal(zones(), expected, "the zones after updates that omit them")
+    for at in c, other:
+        run("apply", "-f", "-", at=at, text=run("export", "--all"))
+        equal(zones(at), expected, "the zones after an export")
 
 
 @needs()

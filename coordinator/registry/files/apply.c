@@ -419,6 +419,19 @@ static void add_problems(struct problems *p, const struct problems *more, bool m
 	p->total += more->total - more->n;
 }
 
+/* The position in the list that is staged next. The organization `default` changes places with the
+ * first one, because new organizations get its time zone. */
+static size_t next_position(const struct applying *a, const struct object_type *type)
+{
+	const json_t *positions = json_object_get(a->index, "/" ORGANIZATION_DEFAULT);
+	size_t first = (size_t)json_integer_value(
+		json_array_get(positions, json_array_size(positions) - 1));
+
+	if (type != &organization_type)
+		return a->at;
+	return a->at == 0 ? first : a->at == first ? 0 : a->at;
+}
+
 static bool type_step(struct applying *a, const struct object_type *type, bool monitors_valid)
 {
 	const json_t *list = type->list ? json_object_get(a->request.lists, type->list) : NULL;
@@ -429,7 +442,9 @@ static bool type_step(struct applying *a, const struct object_type *type, bool m
 	if (!a->index)
 		a->index = type->name ? index_names(list) : index_identities(a, type);
 	if (a->at < json_array_size(list)) {
-		stage(a, type, json_array_get(list, a->at), a->at, &problems);
+		size_t i = next_position(a, type);
+
+		stage(a, type, json_array_get(list, i), i, &problems);
 		add_problems(&a->problems, &problems, monitors_valid);
 		a->at++;
 		return true;

@@ -110,6 +110,15 @@ static void add_receivers(json_t *lists, const struct receivers *rc, const json_
 		}
 }
 
+/* At another coordinator, the organization would get the zone of `default`. */
+static void state_missing_zone(struct registry *r, json_t *document)
+{
+	const struct organization *model = registry_organization(r, ORGANIZATION_DEFAULT);
+
+	if (model && model->time_zone && !json_object_get(document, "time_zone"))
+		json_object_set_new(document, "time_zone", json_string(""));
+}
+
 static void add_object(
 	struct registry *r, json_t *lists, const struct object_type *type, const void *object)
 {
@@ -118,6 +127,8 @@ static void add_object(
 	to_written(r, type->schema, document, object_owner(type, object));
 	if (type->coverage)
 		coverage_state_owner(document);
+	if (type == &organization_type)
+		state_missing_zone(r, document);
 	if (type == &receivers_type)
 		add_receivers(lists, registry_receivers(r, object_owner(type, object)), document);
 	else

@@ -6,6 +6,7 @@
  * rejected as typing errors.
  */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/references.h"
 #include "coordinator/registry/zones.h"
 #include "coordinator/registry/organizations/last_settings.h"
 #include "proto/base/nearest.h"
@@ -13,6 +14,7 @@
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/dump.h"
+#include "proto/base/mem.h"
 #include "proto/monitor/files.h"
 
 #include <stdlib.h>
@@ -53,8 +55,8 @@ static const struct field organization_fields[] = {
 	{.name = "title", .type = FIELD_STRING, .offset = OF(title), .min = 1, .max = 128, .doc = "Display name, for example ACME Ltd."},
 	{.name = "language", .type = FIELD_ENUM, .offset = OF(language), .names = language_names, .fallback = "\"en\"",
 	 .doc = "The language of explanations that are read with its keys, and the default for its new channels."},
-	{.name = "time_zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(time_zone), .min = 1, .max = 64,
-	 .doc = "The IANA time zone of its people, such as Asia/Tokyo; UTC if omitted."},
+	{.name = "time_zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(time_zone), .max = 64,
+	 .doc = "The IANA time zone of its people, such as Asia/Tokyo; \"\" is none, and means UTC. If omitted, it keeps its zone, and a new one gets that of `default`."},
 	{.name = "contacts", .type = FIELD_STRINGS, .offset = OF(contacts), .max = 32, .doc = "Contacts: names, addresses, phone numbers."},
 	{.name = "people_days", .type = FIELD_INT, .offset = OF(people_days), .min = 1, .max = 3650,
 	 .doc = "Days after which comments and names of people are deleted from closed alerts, and entries from the audit log."},
@@ -177,10 +179,26 @@ static void check_defaults_of(const struct organization *o, int kind, struct pro
 	json_decref(own);
 }
 
+/* An organization that is not registered yet can have schedules already, which are in UTC. */
+static void fill_in_zone(const struct draft *d)
+{
+	struct organization *o = d->object;
+	const struct organization *model = d->old;
+
+	if (!model && references_count(d->registry, REFERENT_ORGANIZATION, o->name) == 0 &&
+		!registry_receivers(d->registry, o->name))
+		model = registry_organization(d->registry, ORGANIZATION_DEFAULT);
+	if (!o->time_zone && model)
+		o->time_zone = mem_strdup(model->time_zone);
+	else if (o->time_zone && !o->time_zone[0])
+		mem_set(&o->time_zone, NULL);
+}
+
 static void check(const struct draft *d, struct problems *p)
 {
 	const struct organization *o = d->object;
 
+	fill_in_zone(d);
 	if (o->time_zone && !recurrence_zone_known(o->time_zone))
 		problems_add(p, "time_zone",
 			"'%.64s' is not known; accepted: an IANA time zone, such as Asia/Tokyo",

@@ -10,6 +10,7 @@ quorate_coordinator_store: ""
 quorate_coordinator_store_password: ""
 quorate_coordinator_cluster_address: >-
   {{ quorate_coordinator_doors[quorate_coordinator_hosts.index(inventory_hostname)] if quorate_coordinator_hosts | length > 1 else '' }}
+quorate_coordinator_time_zone: ""
 quorate_coordinator_channels: []
 quorate_coordinator_settings: {}
 quorate_coordinator_discard: []

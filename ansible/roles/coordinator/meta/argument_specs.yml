@@ -25,6 +25,12 @@ argument_specs:
       quorate_coordinator_url:
         description: What the links in alerts begin with.
         type: str
+      quorate_coordinator_time_zone:
+        description: >-
+          The IANA time zone of the organization C(default), such as C(Asia/Tokyo), for cron jobs, maintenance, rotas and reports.
+          New organizations get it too. If empty, the zone stays as it is.
+        type: str
+        default: ""
       quorate_coordinator_acme:
         description: Certificates by ACME, as C(door.acme) in quorate-coordinator(8). It needs C(directory) and C(agree_to_terms).
         type: dict

@@ -14,6 +14,10 @@
         label: "{{ item.name }}"
       register: quorate_coordinator_key_changes
 
+    - name: Set the time zone
+      ansible.builtin.include_tasks: time_zone.yml
+      when: quorate_coordinator_time_zone | length > 0
+
     # The loop is over positions, because Ansible prints the items of a loop.
     - name: Store the secrets
       quorate.quorate.secret:

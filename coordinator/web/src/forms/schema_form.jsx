@@ -24,7 +24,7 @@ import {
   withValue,
 } from './schemas.js';
 import { ALL_ORGANIZATIONS, CRITERION_HELP, Matches, isSelector } from './selector.jsx';
-import { browserZone } from './time_zones.js';
+import { zoneToWrite } from './time_zones.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { FormOptions, Refusal, Schema } from './types' */
 
@@ -60,7 +60,7 @@ export function Fold({ title, refusal, open, children }) {
   );
 }
 
-/** CHANGED, the new value of NODE, with a time zone exactly while it recurs: at first the organization's, the user's own, or else the browser's. @param {Node} node @param {unknown} changed @param {string} [organization] */
+/** CHANGED, the new value of NODE, which has a time zone only while it recurs. The browser's is proposed if its organization has none. @param {Node} node @param {unknown} changed @param {string} [organization] */
 function withZone({ schema, value }, changed, organization) {
   const hasDays = (/** @type {unknown} */ x) => [memberIn(x, 'every') || []].flat().length > 0,
     recurs = hasDays(changed);
@@ -68,9 +68,7 @@ function withZone({ schema, value }, changed, organization) {
   return withValue(
     changed,
     ['zone'],
-    recurs
-      ? (memberIn(changed, 'zone') ?? timeZoneOf(organization ?? '') ?? timeZoneOf(ownOrganization.value) ?? browserZone())
-      : undefined,
+    recurs ? (memberIn(changed, 'zone') ?? zoneToWrite(timeZoneOf(organization ?? ownOrganization.value))) : undefined,
   );
 }
 

@@ -8,7 +8,7 @@ import { SELECTOR_FIELDS, selectorWords } from '../forms/selector.jsx';
 import { moment, number, t } from '../i18n.js';
 import { DAYS, dayWords } from '../notifications/days.js';
 import { boxes } from '../notifications/receivers.jsx';
-import { organizationTitles, severalOrganizations } from '../organizations.js';
+import { organizationTitles, ownOrganization, severalOrganizations, timeZoneOf } from '../organizations.js';
 import { Do, Part } from '../ui/parts.jsx';
 import { now } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
@@ -63,7 +63,8 @@ const MAINTENANCE = {
         props,
       ),
   },
-  below: ({ every, at, zone, from, for: length }) => !from && <NextRun of={{ every, at, zone, for: length }} />,
+  below: ({ organization, every, at, zone, from, for: length }) =>
+    !from && <NextRun of={{ organization: timeZoneOf(organization ?? '') ? organization : ownOrganization.value, every, at, zone, for: length }} />,
   heads: ['quiet_why', 'from', 'until', 'plan_repeat', 'monitors'],
   row: (m) => [
     m.reason ?? t('plan_no_reason'),

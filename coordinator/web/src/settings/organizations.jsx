@@ -6,7 +6,7 @@ import { ObjectPage } from '../forms/object_page.jsx';
 import { confirmZone } from '../notifications/consequences.jsx';
 import { browserZone } from '../forms/time_zones.js';
 import { number, t } from '../i18n.js';
-import { readOrganizations } from '../organizations.js';
+import { readOrganizations, timeZoneOf } from '../organizations.js';
 import { Badge } from '../ui/badge.jsx';
 import { Button } from '../ui/button.jsx';
 /** @import { Kind } from '../forms/object_page.jsx' */
@@ -23,7 +23,11 @@ const ORGANIZATION = {
   one: (name) => `/organizations/${name}`,
   id: (o) => o.name,
   named: {},
-  fresh: { time_zone: browserZone() },
+  get fresh() {
+    return { time_zone: timeZoneOf('default') ?? browserZone() };
+  },
+  // The coordinator keeps a zone that is omitted.
+  adjust: (next, previous) => (previous.time_zone && !next.time_zone ? { ...next, time_zone: '' } : next),
   first: ['name', 'title', 'time_zone', 'language'],
   omit: ['defaults'], // they have a form of their own, under Files and defaults
   parts: { 'l_organization.quotas': ['quotas'] },
