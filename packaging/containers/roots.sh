@@ -50,4 +50,4 @@ apt update
 root_of quorate-probe quorate-probe ""
 # The shell and BusyBox serve the scripts of compose.yml, and work on the files of a volume. libpq is for a store on PostgreSQL.
 root_of quorate-coordinator "quorate-coordinator quorate" "dash busybox libpq5"
-install -d -m 700 -o $user -g $user /roots/quorate-coordinator/join /roots/quorate-coordinator/backups # volumes of compose.yml get their owner
+install -d -m 700 -o $user -g $user /roots/quorate-coordinator/join # a volume of compose.yml gets its owner
