@@ -93,9 +93,9 @@ struct coordinator_conf {
 	int64_t results_gib;       /* the disk space that they may take */
 	int64_t outbox_mib;        /* for the messages that wait for one channel */
 	int64_t regional_delay_ms; /* until a regional alert is sent to people */
-	int64_t wake_after_ms;     /* UNSET: every alert wakes at once */
-	struct list channels;      /* of struct channel_conf */
-	struct list heartbeats;    /* of struct deadman_conf */
+	int64_t wake_after_ms;
+	struct list channels;   /* of struct channel_conf */
+	struct list heartbeats; /* of struct deadman_conf */
 	struct receivers_conf receivers;
 	/* This is no key: it lists those that have kept their running values at a reload. */
 	struct strings needs_restart;

@@ -222,7 +222,7 @@ int cli_add_coverage(struct cli *cli, const char *request,
 
 	if (!body)
 		return CLI_USAGE;
-	/* A coordinator of the previous release can still silence named monitors during an outage. */
+	/* At the previous release, named monitors can still be silenced during an outage. */
 	bool is_plain = !value_at(body, "services") && !value_at(body, "labels") &&
 			!value_at(body, "every");
 	char *call = mem_printf("%s%s", request, is_plain ? "" : CURRENT_DEFAULTS);

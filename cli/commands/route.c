@@ -67,9 +67,9 @@ static void print_route_recipients(struct cli *cli, const json_t *preview)
 		text_printf(cli->out, "The silent route %s excludes the organization's channels.\n",
 			value_text(preview, "silent_route", ""));
 	if (wakes_later && kind == ALERT_FLAPPING)
-		fputs("With wake_after, it wakes only while the monitor is down.\n", cli->out);
+		fputs("It wakes only while the monitor is down.\n", cli->out);
 	if (wakes_later && kind == ALERT_UNDETERMINED)
-		fputs("With wake_after, it wakes only if no seat votes or the remaining seats fail, unless a route or channel names it.\n",
+		fputs("It wakes only if no seat votes or the remaining seats fail, unless a route or channel names it.\n",
 			cli->out);
 }
 

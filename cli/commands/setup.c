@@ -157,7 +157,7 @@ const struct command setup_commands[] = {
 			"  sudo quorate setup --allow 192.168.1.0/24 --receiver-port 8080\n\n"
 			"Writes the address into /etc/quorate/coordinator.yml, restarts the coordinator, "
 			"joins the local probe, and prints a login link for the dashboard. A new "
-			"installation also gets wake_after: 2m, and the time zone of this machine. A second run "
+			"installation also gets the time zone of this machine. A second run "
 			"changes nothing. After a change of the port, the former one stays open while "
 			"the probes move.\n\n"
 			"With the static programs, setup first installs their users and systemd units. "

@@ -22,8 +22,6 @@ char *setup_text_set_listen(const char *text, const char *listen);
 char *setup_text_set_address(const char *text, const char *address);
 /* PORTS is an array of integers. Replaces door.former_ports only if it is written in brackets. */
 char *setup_text_set_former_ports(const char *text, const json_t *ports);
-/* Adds the key, which TEXT must not have. */
-char *setup_text_add_wake_after(const char *text, const char *duration);
 /* Adds ITEM to the list KEY of the top-level key SECTION, or of the document if that is NULL. */
 char *setup_text_add_item(
 	const char *text, const char *section, const char *key, const json_t *item);
@@ -66,7 +64,7 @@ int setup_install(struct cli *cli);
 /* ---- setup_door.c */
 
 /*
- * Configures the door, and wake_after if the installation is new. Makes sure that the coordinator
+ * Configures the door. Makes sure that the coordinator
  * runs, and connects CLI to it. ADDRESS is HOST[:PORT] or NULL. *LOCAL, which the caller frees, is
  * the address of the door for the probe of this machine; NULL: the same as for other probes.
  */

@@ -20,7 +20,6 @@
 #define DEFAULT_LISTEN "[::]:7443"
 #define LOW_PORT_FILE  "/etc/systemd/system/" UNIT ".service.d/port-443.conf"
 #define HOST_MAX_BYTES 253
-#define WAKE_AFTER     "2m"
 
 struct door_plan {
 	char *listen, *address;
@@ -360,36 +359,6 @@ bool setup_is_unused(struct client *client)
 	return unused;
 }
 
-static bool is_unused(struct cli *cli, const json_t *conf)
-{
-	struct client *client = open_local(conf, cli->err);
-	bool unused = setup_is_unused(client);
-
-	client_close(client);
-	return unused;
-}
-
-/* Only a new installation gets wake_after, because it would delay the pages of an existing one. */
-static int add_wake_after(struct cli *cli, const json_t *conf)
-{
-	if (json_object_get(conf, "wake_after") || !is_unused(cli, conf))
-		return CLI_OK;
-	char *old = read_conf(), *text = old ? setup_text_add_wake_after(old, WAKE_AFTER) : NULL;
-	int status = text ? restart_with(cli, text, old) : CLI_OK;
-
-	if (!text)
-		cli_note(cli, "Cannot edit " CONF_FILE
-			      ". To let brief outages wake nobody, set wake_after: " WAKE_AFTER
-			      " there.");
-	else if (status == CLI_OK)
-		fputs("Calls, SMS and pages wait until a problem has lasted " WAKE_AFTER
-		      " (wake_after in " CONF_FILE ").\n",
-			cli->out);
-	free(text);
-	free(old);
-	return status;
-}
-
 static void report(
 	struct cli *cli, const json_t *conf, const struct door_plan *plan, bool restarted)
 {
@@ -434,8 +403,6 @@ int setup_coordinator(struct cli *cli, const char *address, char **local)
 		status = apply_plan(cli, conf, &plan, running);
 	if (status == CLI_OK)
 		status = record_address_origin(cli, conf, &plan, address);
-	if (status == CLI_OK)
-		status = add_wake_after(cli, conf);
 	if (status == CLI_OK && !(cli->client = open_local(conf, cli->err)))
 		status = CLI_FAILED;
 	if (status == CLI_OK)

@@ -167,22 +167,6 @@ char *setup_text_set_former_ports(const char *text, const json_t *ports)
 	return verified(edited, doc, "former_ports", json_deep_copy(ports));
 }
 
-char *setup_text_add_wake_after(const char *text, const char *duration)
-{
-	struct yaml_doc *doc = parse(text);
-
-	if (!doc)
-		return NULL;
-	json_t *wanted = json_deep_copy(yaml_root(doc));
-	json_object_set_new(wanted, "wake_after", json_string(duration));
-	return if_equal(
-		mem_printf(
-			"%s\n# Calls, SMS and pages wait until a problem has lasted this long; chat and email do not.\n"
-			"wake_after: %s\n",
-			text, duration),
-		doc, wanted);
-}
-
 /* Makes ITEM the first one of the list at PATH, which exists and may be written without a value. */
 static char *insert_item(const char *text, struct yaml_doc *doc, const char *path, const char *item)
 {

@@ -82,13 +82,6 @@ static void print_unrouted(struct cli *cli, const json_t *notifications)
 	free(organizations);
 }
 
-static void print_hints(struct cli *cli, const json_t *status)
-{
-	if (json_is_true(value_at(status, "notifications.wakes_at_once")))
-		evidence_line(cli, "hint",
-			"brief outages and warnings wake people; wake_after: 2m in coordinator.yml lets calls, SMS and pages wait, but not chat and email");
-}
-
 static void print_heartbeats(struct cli *cli, const json_t *heartbeats)
 {
 	const json_t *heartbeat;
@@ -329,7 +322,6 @@ static void print_page(struct cli *cli, const json_t *status)
 	print_history(cli, value_at(status, "store.results"));
 	print_retention_clock(cli, value_at(status, "store.retention_clock"));
 	print_troubles(cli, status);
-	print_hints(cli, status);
 	if (value_int(status, "alerts.open", 0) > 0 &&
 		(alerts = cli_list(cli, 20, "GET /alerts?state=open"))) {
 		fputc('\n', cli->out);

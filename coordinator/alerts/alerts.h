@@ -131,12 +131,12 @@ bool alerts_has_pending_page(
 void alerts_update_evidence(struct alerts *a, const struct alert_facts *facts);
 /* The same if no message follows. */
 void alerts_update_evidence_and_save(struct alerts *a, const struct alert_facts *facts);
-/* The options of coordinator.yml; REGIONAL_DELAY_DEFAULT_MS and UNSET until this is called. */
+/* The options of coordinator.yml; REGIONAL_DELAY_DEFAULT_MS and 0 until this is called. */
 void alerts_set_delays(struct alerts *a, int64_t regional_ms, int64_t wake_after_ms);
 struct routing_delays alerts_delays(const struct alerts *a);
-/* The wake_after of M itself, or else of the coordinator, or else the shortest one among the routes of its organization. */
+/* The wake_after of M itself, or else of the coordinator. */
 struct monitor;
-struct planner_wake alerts_wake_after(struct alerts *a, const struct monitor *m);
+int64_t alerts_wake_after_ms(const struct alerts *a, const struct monitor *m);
 /* Records whether MONITOR is DOWN, with or without an alert. Call it before the monitor's alerts are
  * updated for a change, and periodically while a parent holds them back. */
 void alerts_record_outage(struct alerts *a, const struct id *monitor, bool down);

@@ -119,8 +119,7 @@ struct causes causes_of(struct alerts *a, const struct open_alert *alert)
 	if (traits->subject != SUBJECT_MONITOR || !doc->organization || !doc->monitor.type)
 		return c;
 	const struct monitor *m = monitor_of_alert(a, alert);
-	const char *reason =
-		m && alerts_wake_after(a, m).is_set ? cause_reason(doc) : doc->reason.code;
+	const char *reason = m ? cause_reason(doc) : doc->reason.code;
 	if (*causes_host(alert) && reason)
 		c.key[CAUSE_BY_ADDRESS] =
 			mem_printf("%s\naddress %s\n%s", scope_of(doc), causes_host(alert), reason);
@@ -358,7 +357,7 @@ bool causes_has_reported_outage(const struct open_alert *alert)
 
 static bool waits_to_report_outage(const struct open_alert *alert, const struct outage *o)
 {
-	return alert->kind == o->view && o->clock.failing_at_ms != 0 && o->has_wake_after &&
+	return alert->kind == o->view && o->clock.failing_at_ms != 0 &&
 	       !causes_has_reported_outage(alert);
 }
 

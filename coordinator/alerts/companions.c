@@ -204,14 +204,6 @@ static int64_t first_wake_wall_ms(const struct open_alert *alert)
 	return wall_ms;
 }
 
-static bool any_recipient_has_wake_after(struct alerts *a, const struct open_alert *alert)
-{
-	for (size_t i = 0; i < alert->history->n_recipients; i++)
-		if (alert_has_wake_after(a, alert, alert->history->recipients[i].channel))
-			return true;
-	return false;
-}
-
 void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 {
 	int64_t own_wall_ms = first_wake_wall_ms(alert),
@@ -220,9 +212,7 @@ void companions_recheck(struct alerts *a, struct open_alert *alert, int64_t wall
 	size_t n_later = 0;
 	bool has_become_due = from_wall_ms > alert->reviewed_wall_ms && from_wall_ms <= wall_ms;
 
-	if (!a->recheck || !has_become_due)
-		return;
-	if (!alert_carries_outage(a, alert) || !any_recipient_has_wake_after(a, alert))
+	if (!a->recheck || !has_become_due || !alert_carries_outage(a, alert))
 		return;
 	size_t n = causes_list_related_alerts(alert, members, CAUSE_VISITS_MAX);
 	for (size_t i = 0; i < n && n_later < RECHECKS_MAX; i++) {

@@ -305,7 +305,7 @@ static bool ack_passes_to_successor(const struct alerts *a, const struct open_al
 		!alert_traits(alert->kind)->replaced_by_down)
 		return false;
 	const struct outage o = alerts_outage(a, &alert->subject);
-	return o.has_wake_after && o.since_at_ms != 0 &&
+	return o.since_at_ms != 0 &&
 	       alert->doc.acknowledged.wall_ms >= clock_to_wall_ms(o.since_at_ms);
 }
 

@@ -46,7 +46,6 @@ static bool try_step(struct search *s, const struct planner_routing *from, size_
 			steps[i].to = routes[i].steps[step].to;
 		routes[i].steps = &steps[i];
 		routes[i].n_steps = 1;
-		routes[i].wake.is_set = false;
 	}
 	try_routes(s, routes, from->n_routes);
 	free(steps);
@@ -73,7 +72,9 @@ json_t *fallback_recipients(const struct planner_routing *routing,
 	static const struct planner_alert warning = {
 		.kind = ALERT_KIND_COUNT, .severity = SEVERITY_WARNING};
 	struct planner_target *targets = mem_array(routing->n_targets + 1, sizeof(*targets));
-	struct search s = {.routing = {.targets = targets, .n_targets = routing->n_targets},
+	struct search s = {.routing = {.targets = targets,
+				   .n_targets = routing->n_targets,
+				   .wakes_at_once = true},
 		.alert = critical ? critical : &warning,
 		.wall_ms = wall_ms,
 		.found = json_array()};

@@ -455,7 +455,7 @@ struct planner_history *history_recover(const struct alert *doc, const struct pl
 	opened.state = ALERT_OPEN;
 	opened.outage.unconfirmed = false;
 	undelayed.regional_delay_ms = 0;
-	undelayed.wake.is_set = false;
+	undelayed.wakes_at_once = true;
 	(void)routing_run(&undelayed, &opened, &h, wall_ms);
 	h.state = alert->state;
 	if (alert->state == ALERT_ACKNOWLEDGED)

@@ -258,11 +258,6 @@ void alert_commit_due(
 /* Whether a queued notification of ALERT may still page CHANNEL. */
 bool alert_may_still_page(struct alerts *a, const struct open_alert *alert, const char *channel);
 /*
- * Whether wake_after applies to ALERT on CHANNEL. Without an ALERT (NULL), any route of the
- * channel's organization counts.
- */
-bool alert_has_wake_after(struct alerts *a, const struct open_alert *alert, const char *channel);
-/*
  * Whether ALERT has lasted long enough to page, by the wake_after of its route to CHANNEL, but its
  * current escalation steps page no working channel.
  */

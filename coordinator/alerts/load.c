@@ -142,7 +142,7 @@ struct alerts *alerts_new(struct store *store, struct notify *notify, const char
 	a->notify = notify;
 	a->url = mem_strdup(url);
 	a->started_at_ms = clock_now_ms();
-	alerts_set_delays(a, REGIONAL_DELAY_DEFAULT_MS, UNSET);
+	alerts_set_delays(a, REGIONAL_DELAY_DEFAULT_MS, 0);
 	a->positions = json_object();
 	position_advance(a, NULL, last_sequence);
 	if (last_sequence == -1 || !load_all(a)) {

@@ -23,13 +23,6 @@ static bool may_still_page(void *arg, const char *id, const char *channel)
 	return alert && alert_may_still_page(arg, alert, channel);
 }
 
-static bool has_wake_after(void *a, const char *id, const char *channel)
-{
-	const struct open_alert *alert = alert_find_by_id_or_case(a, id);
-
-	return (id[0] && !alert) || alert_has_wake_after(a, alert, channel);
-}
-
 /*
  * Adds the corrected history to B, and makes the next review run the planner, which updates the
  * alert's document.
@@ -168,7 +161,6 @@ static bool is_key_held(void *a, const char *id)
 struct notify_planner alerts_outbox_callbacks(struct alerts *a)
 {
 	return (struct notify_planner){.needs = may_still_page,
-		.has_wake_after = has_wake_after,
 		.retract = retract_notification,
 		.reached = record_delivery,
 		.waking = record_page_start,

@@ -206,7 +206,7 @@ static bool awaits_failing_channel(
 			continue;
 		bool is_page_pending = one->unwoken || notify_has_waking(a->notify, one->channel,
 							       id_format(&alert->doc.id, id));
-		if (is_page_pending && alert_has_wake_after(a, alert, one->channel))
+		if (is_page_pending)
 			return true;
 	}
 	return false;

@@ -455,7 +455,7 @@ struct planner_routing *routing_new(const struct notify *notify, const char *org
 	t->notify = notify;
 	t->from_wall_ms = wall_ms;
 	t->routing.regional_delay_ms = delays.regional_ms;
-	t->routing.wake = wake_of(delays.wake_after_ms);
+	t->routing.wake_after_ms = delays.wake_after_ms;
 	if (notify)
 		notify_each_operator_channel(notify, organization, add_operator_channel, t);
 	if (receivers)

@@ -18,11 +18,11 @@
  */
 #define ROUTING_LIFE_MS HOUR_MS
 
-/* The options regional_delay and wake_after of coordinator.yml. The latter may be UNSET. */
+/* The options regional_delay and wake_after of coordinator.yml. */
 struct routing_delays {
 	int64_t regional_ms, wake_after_ms;
 };
-#define ROUTING_NO_DELAYS ((struct routing_delays){0, UNSET})
+#define ROUTING_NO_DELAYS ((struct routing_delays){0, 0})
 
 /*
  * Builds the routing of ORGANIZATION from its RECEIVERS, and from the channels of coordinator.yml

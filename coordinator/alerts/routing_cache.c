@@ -71,29 +71,6 @@ const struct cached_routing *routing_cache_get(
 	return c;
 }
 
-struct planner_wake routing_cache_shortest_wake(struct alerts *a, const char *organization)
-{
-	const struct planner_routing *routing =
-		routing_cache_get(a, organization, clock_wall_ms())->routing;
-	struct planner_wake wake = {0};
-
-	for (size_t i = 0; i < routing->n_routes; i++) {
-		const struct planner_wake *own = &routing->routes[i].wake;
-		if (own->is_set && (!wake.is_set || own->after_ms < wake.after_ms))
-			wake = *own;
-	}
-	return wake;
-}
-
-struct planner_wake alerts_wake_after(struct alerts *a, const struct monitor *m)
-{
-	int64_t after_ms =
-		m->alert.wake_after_ms != UNSET ? m->alert.wake_after_ms : a->delays.wake_after_ms;
-
-	return after_ms != UNSET ? (struct planner_wake){true, after_ms}
-				 : routing_cache_shortest_wake(a, m->organization);
-}
-
 void routing_cache_expire(struct alerts *a, int64_t wall_ms)
 {
 	struct cached_routing *c, *next;

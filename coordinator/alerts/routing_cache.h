@@ -20,8 +20,6 @@ struct cached_routing {
 /* Returns the routing of ORGANIZATION, rebuilt if necessary; borrowed until the next call. */
 const struct cached_routing *routing_cache_get(
 	struct alerts *a, const char *organization, int64_t wall_ms);
-/* The shortest wake_after among the routes of ORGANIZATION. */
-struct planner_wake routing_cache_shortest_wake(struct alerts *a, const char *organization);
 void routing_cache_expire(struct alerts *a, int64_t wall_ms);
 
 #endif

@@ -91,7 +91,7 @@ static void count(struct reach *reach, const struct registered *entry)
 }
 
 struct channel_walk {
-	bool found, can_wake;
+	bool found;
 	json_t *failing, *warnings;
 };
 
@@ -100,7 +100,6 @@ static void add_channel(void *arg, const struct channel_facts *facts)
 	struct channel_walk *w = arg;
 
 	w->found |= facts->type != NULL;
-	w->can_wake |= facts->can_wake;
 	if (facts->warning && json_array_size(w->warnings) < NAMED_MAX)
 		json_array_append_new(
 			w->warnings, json_sprintf("%s: %s", facts->name, facts->warning));
@@ -146,8 +145,6 @@ static void reply(struct api_request *r, json_t *status, json_t *counted)
 		person_names_of_channel(r, member_text(failing, "name"), failing);
 	if (w.found)
 		json_object_set_new(counted, "has_channel", json_true());
-	if (!caller_scope(r) && w.can_wake && r->coordinator->conf.wake_after_ms == UNSET)
-		json_object_set_new(counted, "wakes_at_once", json_true());
 	json_t *unknown =
 		caller_scope(r) ? NULL : unknown_organizations_list(r->coordinator->notify);
 	if (json_array_size(unknown) > 0)

@@ -46,8 +46,12 @@ json_t *settings_digests(const struct coordinator_conf *conf)
 	/* Defaults are omitted, so that a version with more of them has the same digests. */
 	json_t *all = schema_encode(&coordinator_conf_schema, 0, conf), *out = json_object(),
 	       *channel;
+	char wait[DURATION_TEXT_SIZE];
 	size_t i;
 
+	/* The previous release does not wait if it omits this key. */
+	json_object_set_new(
+		all, "wake_after", json_string(duration_format(conf->wake_after_ms, wait)));
 	for (i = 0; i < ARRAY_LEN(shared_keys); i++)
 		json_object_set_new(out, shared_keys[i],
 			digest_of(shared_keys[i], value_at(all, shared_keys[i])));

@@ -227,8 +227,7 @@ static void damp(struct watch *w, enum alert_kind kind, struct alert_signal *sig
 	if (kind == ALERT_DOWN || kind == ALERT_FLAPPING || kind == ALERT_FAILURES)
 		return;
 	/* The outage clock limits how often this becomes critical, and the end of an outage has to be reported. */
-	bool ends_outage =
-		kind == ALERT_UNDETERMINED && w->wake.is_set && shown == SEVERITY_CRITICAL;
+	bool ends_outage = kind == ALERT_UNDETERMINED && shown == SEVERITY_CRITICAL;
 	if (ends_outage)
 		shown = SEVERITY_UNKNOWN;
 	(void)damper_step(
@@ -320,9 +319,8 @@ static bool precedes_down(const struct watch *w)
 {
 	const struct alert_slot *slot = &w->slot[ALERT_UNDETERMINED];
 
-	return w->wake.is_set && slot->open && slot->severity == SEVERITY_CRITICAL &&
-	       !w->slot[ALERT_FLAPPING].open && !watch_is_blocked(w) &&
-	       outage_clock_read(w).failing_at_ms != 0;
+	return slot->open && slot->severity == SEVERITY_CRITICAL && !w->slot[ALERT_FLAPPING].open &&
+	       !watch_is_blocked(w) && outage_clock_read(w).failing_at_ms != 0;
 }
 
 /* Closes the regional alert (or the one that a probe's alert explained). It continues as the down
@@ -463,7 +461,7 @@ static void report_relapse(struct watch *w, struct evaluation *s)
 {
 	const struct alert_slot *slot = &w->slot[ALERT_DOWN];
 
-	if (w->wake.is_set && slot->open && w->decided_at_ms > slot->opened_at_ms)
+	if (slot->open && w->decided_at_ms > slot->opened_at_ms)
 		worsening_report(w, s, ALERT_DOWN, w->down_since_ms)->is_relapse = true;
 }
 
@@ -481,7 +479,7 @@ static void apply_clock(struct watch *w, struct evaluation *s)
 		(w->down || w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL)) {
 		clock->was_full = true;
 		clock->was_unsteady =
-			outage_clock_is_unsteady(outage_clock_break_ms(w), w->wake.after_ms);
+			outage_clock_is_unsteady(outage_clock_break_ms(w), w->wake_after_ms);
 		report_relapse(w, s);
 	}
 	outage_clock_reset_if_over(w, s->now_ms);
@@ -522,8 +520,7 @@ void alerting_next_at(const struct watch *w, const struct evaluation *s, int64_t
 	next_at(outage_clock_over_at(w), s->now_ms, next_ms);
 	next_at(all_new_at(w), s->now_ms, next_ms);
 	next_at(w->split_since_ms + split_after_ms(w), s->now_ms, next_ms);
-	if (w->wake.is_set)
-		next_at(unjudged_awaits_votes_until(w), s->now_ms, next_ms);
+	next_at(unjudged_awaits_votes_until(w), s->now_ms, next_ms);
 	next_at(w->undetermined_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);
 	if (w->split_since_ms != 0 && w->undetermined_since_ms != 0)
 		next_at(w->split_since_ms + w->rule.undetermined_after_ms, s->now_ms, next_ms);

@@ -88,14 +88,6 @@ static bool is_recent(const struct watch *w, int64_t at_ms, int64_t now_ms)
 		       now_ms - at_ms <= watch_damping(&w->rule).window_ms);
 }
 
-bool watch_needs_wake_after(const struct watch *w)
-{
-	for (int i = 0; i < w->n_voters; i++)
-		if (w->voter[i].scheduled.verdict == VERDICT_DOWN)
-			return true;
-	return watch_notes(w) != NULL || w->undetermined_since_ms != 0;
-}
-
 bool watch_needs_notes(const struct watch *w, int64_t now_ms)
 {
 	if (w->down || w->flapping || watch_certificate(w)->has_lead)

@@ -21,14 +21,12 @@ static bool has_failure(const struct watch *w, bool is_ban)
 
 /*
  * Whether the outage of ANCESTOR explains that of CHILD. A parent that bans the probes is running,
- * and its alert may page nobody, so with wake_after it explains only bans.
+ * and its alert may page nobody, so it explains only bans.
  */
 static bool explains_failure(const struct watch *ancestor, const struct watch *child)
 {
 	if (!watch_holds_children(ancestor))
 		return false;
-	if (!child->wake.is_set)
-		return true;
 	bool only_bans = has_failure(ancestor, true) && !has_failure(ancestor, false);
 	return !only_bans || !has_failure(child, false);
 }

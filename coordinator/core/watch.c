@@ -26,8 +26,7 @@ void watch_block(struct watch *w, enum watch_block block, int64_t now_ms)
 	if (w->block >= BLOCK_PARENT && block < BLOCK_PARENT && !current)
 		w->released_at_ms = now_ms;
 	/* A service often starts some time after its parent, so it gets the whole wait. */
-	if (w->block == BLOCK_PARENT && block < BLOCK_PARENT && w->wake.is_set &&
-		!w->slot[ALERT_DOWN].open)
+	if (w->block == BLOCK_PARENT && block < BLOCK_PARENT && !w->slot[ALERT_DOWN].open)
 		watch_notes(w)->timing.clock = (struct outage_clock){
 			.failing.until_ms = now_ms, .certain.until_ms = now_ms - 1};
 	if (w->block == BLOCK_MAINTENANCE && block != BLOCK_MAINTENANCE) {
@@ -79,8 +78,8 @@ bool watch_is_blocked(const struct watch *w)
 
 bool watch_holds_children(const struct watch *w)
 {
-	return w->down || (w->wake.is_set && w->state == STATE_UNDETERMINED &&
-				  outage_clock_read(w).certain_at_ms != 0);
+	return w->down ||
+	       (w->state == STATE_UNDETERMINED && outage_clock_read(w).certain_at_ms != 0);
 }
 
 void watch_doubt(struct watch *w, int64_t now_ms)

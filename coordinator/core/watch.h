@@ -258,14 +258,16 @@ struct rare_notes {
 	struct brief_outages brief;
 };
 
+#define WAKE_AFTER_DEFAULT_MS (2 * MINUTE_MS)
+
 /*
- * The whole state of a watch. The caller sets `rule` through watch_init(), `wake`, `held`, and once
+ * The whole state of a watch. The caller sets `rule` through watch_init(), `wake_after_ms`, `held`, and once
  * `next_round`. Everything else is changed by functions of the core only, as the groups say. Other
  * code may read it.
  */
 struct watch {
 	struct watch_rule rule;
-	struct planner_wake wake; /* it has to be current while watch_needs_wake_after() */
+	int64_t wake_after_ms; /* of the monitor, or else of the installation */
 	/* Room for second opinions, which the caller owns, and watch_carry() passes on. It is needed
 	 * from the order of a burst towards DOWN on. NULL: none are wanted. */
 	struct second_opinions *opinions;
@@ -436,8 +438,6 @@ static inline const struct watch_timing *watch_timing(const struct watch *w)
 {
 	return &((const struct watch_notes *)(const void *)w->slot)->timing;
 }
-/* Whether the next evaluation may read `wake`. A healthy monitor saves its caller the lookup. */
-bool watch_needs_wake_after(const struct watch *w);
 /* Whether the notes say anything that can still have an effect. */
 bool watch_needs_notes(const struct watch *w, int64_t now_ms);
 /* Whether the rare notes say anything at all. */

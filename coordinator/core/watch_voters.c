@@ -42,6 +42,7 @@ void watch_init(struct watch *w, const struct watch_rule *rule, int n_voters)
 {
 	assert(n_voters >= 0 && n_voters <= VOTERS_MAX);
 	*w = (struct watch){.rule = *rule,
+		.wake_after_ms = WAKE_AFTER_DEFAULT_MS,
 		.next_round = 1,
 		.decided_at_ms = INT64_MIN,
 		.round_room = ROUNDS_MAX,

@@ -67,8 +67,6 @@ static void send_page(struct coordinator *c, struct database_page *page, const c
 /* A coordinator that is not in a pair has lost its file if it has the key of a database. */
 static bool may_page(const struct coordinator *c, const struct store_place *place, bool has_file)
 {
-	if (c->conf.wake_after_ms <= 0)
-		return false;
 	if (c->conf.cluster_address)
 		return has_file && c->conf.without_database != WITHOUT_DATABASE_WAIT;
 	return has_file || access(place->key_file, F_OK) == 0;

@@ -13,7 +13,6 @@
 #include "proto/base/text.h"
 #include "proto/base/tick.h"
 #include "quorate/duration.h"
-#include "quorate/minmax.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -49,7 +48,7 @@ struct deferred_pages {
 static int64_t wait_ms(const struct deferred_page *p)
 {
 	return p->problem == DEFERRED_STANDBY ? STANDBY_WAKE_MS - STANDBY_MISSING_MS
-					      : max_i64(p->c->conf.wake_after_ms, 0);
+					      : p->c->conf.wake_after_ms;
 }
 
 static json_t *data_of(const struct deferred_page *p)
@@ -217,11 +216,6 @@ void deferred_pages_start(struct deferred_pages *d)
 		save_cb(d);
 	else if (exists)
 		database_page_remove(conf->state_dir);
-}
-
-bool deferred_pages_apply(const struct deferred_pages *d)
-{
-	return d->page->c->conf.wake_after_ms > 0;
 }
 
 struct deferred_pages *deferred_pages_new(struct coordinator *c)

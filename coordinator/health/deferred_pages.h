@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * With wake_after, an unreachable database and a lost standby wake nobody at first, because routine
+ * An unreachable database and a lost standby wake nobody at first, because routine
  * maintenance causes both. Their events only inform. If such a problem lasts, a message without an
  * event wakes the channels that can, once. It has its own incident, which outlasts the short
  * recoveries of a crash loop.
@@ -18,8 +18,6 @@ struct deferred_pages;
 /* C is borrowed until deferred_pages_free(). */
 struct deferred_pages *deferred_pages_new(struct coordinator *c);
 void deferred_pages_free(struct deferred_pages *d);
-/* Whether the configuration defers pages. */
-bool deferred_pages_apply(const struct deferred_pages *d);
 /* PROBLEM exists, as DETAIL describes it, or with NULL does not. */
 void deferred_pages_follow(
 	struct deferred_pages *d, enum deferred_problem problem, const char *detail);

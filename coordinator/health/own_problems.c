@@ -278,7 +278,7 @@ static void announce(struct own_problems *all, json_t *data, bool may_wait, bool
 		earlier && earlier->inherited && !json_object_get(earlier->data, ONLY_INFORMED);
 
 	if (begins)
-		*is_quiet = may_wait && deferred_pages_apply(all->deferred) && !has_incident;
+		*is_quiet = may_wait && !has_incident;
 	if (*is_quiet)
 		alerts_publish_quiet_coordinator_event(all->c->alerts, type, data);
 	else

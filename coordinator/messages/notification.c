@@ -446,3 +446,10 @@ char *notification_text(const struct notification *n)
 		put_line(&out, NULL, n->repeated);
 	return buf_take(&out);
 }
+
+/* Phones override Do Not Disturb for each priority, so a test has to be as loud as a page. */
+bool notification_is_loud(const struct notification *n)
+{
+	return n->event.type == EVENT_TEST ? !member_is_true(n->event.data, "quiet")
+					   : n->effect == EFFECT_WAKES;
+}

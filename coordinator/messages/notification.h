@@ -121,6 +121,8 @@ void notification_check_style(
 	}
 
 struct registry;
+/* For receivers that can be loud or silent. */
+bool notification_is_loud(const struct notification *n);
 /* A copy of DATA, an alert or a digest, with the "time_zone" and the "organization_title" of its
  * organization, if these are set. REGISTRY may be NULL. */
 json_t *notification_with_zone(const json_t *data, struct registry *registry);

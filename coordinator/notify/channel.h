@@ -79,9 +79,6 @@ static inline bool channel_may_contact(const struct policy *policy, const struct
 	return policy_permits(policy, address) && policy_permits_port(policy, port);
 }
 
-/* The outbox sets this member of a message if wake_after applies to it. */
-#define URGENCY_PLANNED_MEMBER "wake_after"
-
 /* A message that is being delivered. */
 struct outgoing {
 	const char *key; /* the same at each attempt; borrowed until start returned */

@@ -389,7 +389,6 @@ static bool is_significant_trait(void *arg, const struct common_trait *trait)
  * which are items of their own. Returns how many items these are. */
 static size_t add_items(struct digest_item *items, const struct delivery_queue *queue)
 {
-	const struct notify_planner *planner = &queue->channel->notify->planner;
 	const struct queued_message *m = queue->first;
 	size_t n = 0;
 	for (size_t k = 0; k < queue->bundled; k++, m = m->next) {
@@ -398,10 +397,7 @@ static size_t add_items(struct digest_item *items, const struct delivery_queue *
 		items[n - 1].last = &m->content->facts;
 		items[n - 1].body = m->content->text;
 		items[n - 1].wakes = queue->due.wakes && can_wake(queue->channel);
-		items[n - 1].wakes_as_outage =
-			items[n - 1].wakes && m->content->facts.is_outage &&
-			planner->has_wake_after &&
-			planner->has_wake_after(planner->arg, queue->alert, queue->channel->name);
+		items[n - 1].wakes_as_outage = items[n - 1].wakes && m->content->facts.is_outage;
 		items[n - 1].number = m->number;
 	}
 	return n;

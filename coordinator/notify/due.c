@@ -281,26 +281,6 @@ json_t *due_message(const struct delivery_queue *queue)
 	return message;
 }
 
-/* Of several alerts, one with wake_after makes the message loud, but only all of them make it
- * silent. */
-void due_mark_loudness(struct delivery_queue *leader)
-{
-	const struct channel *c = leader->channel;
-	const struct notify_planner *planner = &c->notify->planner;
-	const struct bundle *b = leader->bundle;
-	bool loud = false, silent = true;
-
-	if ((reach_of(c) != REACH_BOTH && !channel_is_pager(c)) || !planner->has_wake_after)
-		return;
-	for (size_t i = 0; i < (b ? b->n : 1) && !loud; i++) {
-		const struct delivery_queue *queue = b ? b->queue[i] : leader;
-		bool applies = planner->has_wake_after(planner->arg, queue->alert, c->name);
-		loud = applies && queue->due.wakes;
-		silent &= applies;
-	}
-	json_object_set_new(leader->message, URGENCY_PLANNED_MEMBER, json_boolean(loud || silent));
-}
-
 /* ---- information for the planner */
 
 void due_end_problem(struct notify *n, const struct alert_event *message)

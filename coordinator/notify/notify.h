@@ -155,8 +155,6 @@ void notify_set_open_alerts(
 struct notify_planner {
 	/* Whether the alert may still wake the recipient. */
 	bool (*needs)(void *arg, const char *alert, const char *channel);
-	/* Whether wake_after applies to the alert on CHANNEL, or the alert has closed. ALERT is "" for a problem of the coordinator. */
-	bool (*has_wake_after)(void *arg, const char *alert, const char *channel);
 	/* A planned message is not sent, or does not wake; B notes this. */
 	void (*retract)(void *arg, struct store_batch *b, const char *alert, const char *channel,
 		enum due_retraction what);
@@ -204,7 +202,6 @@ struct channel_facts {
 	const char *title; /* NULL: none */
 	/* NULL: the channel is not configured any more, and messages wait for it */
 	const char *type;
-	bool can_wake;
 	int64_t pending;
 	const char *trouble; /* why nothing can be delivered; NULL: nothing is known to be wrong */
 	int64_t trouble_ms;  /* how long the trouble has lasted */

@@ -142,7 +142,6 @@ static struct delivery_queue *claim_due(
 		return queue;
 	json_decref(queue->message);
 	queue->message = queue->bundle ? bundle_message(queue->bundle) : due_message(queue);
-	due_mark_loudness(queue);
 	ack_link_add(queue, b);
 	return queue;
 }

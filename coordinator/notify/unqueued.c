@@ -82,7 +82,7 @@ static void unqueued_response_cb(void *attempt, const struct delivery_result *re
 		timer_set(&u->end, 0);
 }
 
-/* The members are those that due.c adds with wake_after. */
+/* The member is the one that due.c adds. */
 static json_t *page_message(const struct alert_event *event)
 {
 	char *data = wire_tree(event->data), *text = alert_event_text(event, data);
@@ -90,7 +90,6 @@ static json_t *page_message(const struct alert_event *event)
 
 	json_object_set_new(
 		message, EVENT_WAKES_MEMBER, json_boolean(event->type == EVENT_DEGRADED));
-	json_object_set_new(message, URGENCY_PLANNED_MEMBER, json_true());
 	free(text);
 	free(data);
 	return message;

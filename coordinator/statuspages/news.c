@@ -80,8 +80,7 @@ int64_t news_wait_ms(const struct monitor *m, int64_t wake_after_ms)
 {
 	if (m->alert.wake_after_ms != UNSET)
 		wake_after_ms = m->alert.wake_after_ms;
-	return wake_after_ms != UNSET && wake_after_ms > m->alert.after_ms ? wake_after_ms
-									   : m->alert.after_ms;
+	return wake_after_ms > m->alert.after_ms ? wake_after_ms : m->alert.after_ms;
 }
 
 /* An outage lasts while the component is unknown, paused or in maintenance, and while an open

@@ -334,7 +334,7 @@ static void call_with_facts(struct watched_monitor *wd, const struct monitor *m,
 		facts.regions = diagnosis_regions(wd, action->kind);
 		facts.changes = diagnosis_changes(wd, action->kind);
 	}
-	if (wd->w->wake.is_set && action->type != WATCH_CLOSE && recheck_has_timed_out(wd->w))
+	if (action->type != WATCH_CLOSE && recheck_has_timed_out(wd->w))
 		json_object_set_new(facts.quorum, RECHECK_TIMED_OUT, json_true());
 	facts.unconfirmed = action->kind == ALERT_REGIONAL && wd->w->shared.informs_only;
 	if (action->kind == ALERT_CERTIFICATE && action->type != WATCH_CLOSE) {

@@ -101,7 +101,7 @@ static void freeze_dismissed(struct watched_monitor *wd)
 static void attend_clock(struct watched_monitor *wd, int64_t now_ms)
 {
 	const struct coordinator *c = wd->v->c;
-	bool runs = wd->w->wake.is_set && !outage_clock_is_empty(wd->w, now_ms);
+	bool runs = !outage_clock_is_empty(wd->w, now_ms);
 
 	outage_clock_set_paging_state(wd->w,
 		runs && registry_mute_of(c->registry, &wd->entry->m, clock_wall_ms()),
@@ -117,8 +117,7 @@ static void evaluate(struct watched_monitor *wd)
 	bool held_children = watch_holds_children(wd->w);
 	bool was_partial = shown_state_is_partial(wd);
 
-	if (watch_needs_wake_after(wd->w))
-		wd->w->wake = alerts_wake_after(wd->v->c->alerts, &wd->entry->m);
+	wd->w->wake_after_ms = alerts_wake_after_ms(wd->v->c->alerts, &wd->entry->m);
 	seating_acquire_notes(wd);
 	overtake_walks(wd);
 	maintenance_now_set_block(wd, now_ms);

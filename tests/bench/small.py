@@ -82,7 +82,7 @@ class Installation:
         self.lab, self.sites, self.name, self.programs, self.state = lab, sites, name, programs, lab.file(name)
         door = f"127.0.0.1:{free_port()}"
         self.link = {stream: f"tcp://127.0.0.1:{free_port()}" for stream in ("report", "orders")}
-        conf = self.write("coordinator", {"state_dir": self.state, "door": {"listen": door, "addresses": [door]}, "wake_after": "2m",
+        conf = self.write("coordinator", {"state_dir": self.state, "door": {"listen": door, "addresses": [door]},
                                           "api": {"listen": f"127.0.0.1:{free_port()}"},
                                           "link": self.link, "limits": NO_LIMIT, "per_target": MANY})
         os.makedirs(self.state, mode=0o700)

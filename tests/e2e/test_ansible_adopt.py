@@ -152,18 +152,15 @@ def wake_after() -> str | None:
 
 @needs("netns", "root", "peers", "long", seconds=50)
 def test_ansible_wake_after(lab: Lab) -> None:
-    """Only a new installation gets wake_after. Later runs neither add nor remove it, and the inventory wins."""
+    """A run adds no wake_after, keeps an installed one, and the inventory wins."""
     host = Local(lab, "coordinator")
     door = {"listen": "0.0.0.0:7443", "addresses": ["coordinator.example.net:7443"]}
-    example = read(COORDINATOR)
-    for options, settings, expected in (([], {}, "2m"), ([], {}, "2m"), ([], {"wake_after": "0s"}, "0s"),
-                                        (["-e", "quorate_coordinator_discard=wake_after"], {}, None), ([], {}, None)):
+    host.play(**door)
+    equal(wake_after(), None, "wake_after of a new installation")
+    write(COORDINATOR, read(COORDINATOR) + "wake_after: 2m\n")
+    for options, settings, expected in (([], {}, "2m"), ([], {"wake_after": "0s"}, "0s"), (["-e", "quorate_coordinator_discard=wake_after"], {}, None)):
         host.play(*options, settings=settings, **door)
         equal(wake_after(), expected, f"wake_after after run {host.runs}")
-    write(COORDINATOR, example)
-    host.machine.sh("quorate region add home; quorate probe add home-1 --region home", "a probe")
-    host.play(**door)
-    equal(wake_after(), None, "wake_after of an adopted coordinator that is in use")
 
 
 @needs("netns", "root", "peers", "slow", seconds=40)

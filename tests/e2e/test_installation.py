@@ -48,7 +48,6 @@ FILES = {  # the outcome of each of FAULTS
     "door.crt": [logged("door.certificate_made")] * 4,
     "admin.key": [FINE, logged("admin_key.made")] + [logged("admin_key.invalid", "empty it and restart")] * 2,
     "last-backup": [FINE] + [shown("the next backup")] * 2 + [FINE],
-    "wake_after": [FINE, FINE, refused("accepted: a duration"), FINE],
 }
 # After a clean stop these hold nothing.
 DISPOSABLE = {"lock", "reserve", "state.db-wal", "state.db-shm", "results.db-wal", "results.db-shm"}
@@ -71,7 +70,6 @@ def in_use(lab: Lab, name: str = "coordinator", **options: object) -> Coordinato
 def sample(lab: Lab, c: Coordinator) -> str:
     """Stops C, and returns a copy of its directory."""
     run(c, "backup", "--keep", "1", lab.file(c.name + "-backups"))
-    write(c.dir + "/wake_after", "2m\n")
     equal(set(os.listdir(c.dir)) - set(FILES) - DISPOSABLE - SOCKETS, set(), "files without a row")
     equal(c.stop(), 0, "the coordinator ends")
     write(c.dir + "/reserve", "small, for a fast copy", 0o600)

@@ -115,9 +115,8 @@ def test_setup_again(lab: Lab) -> None:
     m.sh("ln -sf /usr/share/zoneinfo/Europe/Berlin /etc/localtime", "the time zone")
     m.sh("quorate setup --address coordinator.example.net --region home", "setup", timeout=120)
     equal(json.loads(m.sh("quorate -o json org show default", "the organization"))["time_zone"], "Europe/Berlin", "its time zone")
-    kept, added = re.subn(r"\n#.*\nwake_after: 2m\n$", "", read(COORDINATOR))
-    equal((added, kept.replace('  addresses: ["coordinator.example.net:7443"]\n', "")), (1, before), "wake_after, and the rest of the file")
-    write(COORDINATOR, kept)  # as in an installation of 0.3.0, which must not get the key
+    kept = read(COORDINATOR)
+    equal(kept.replace('  addresses: ["coordinator.example.net:7443"]\n', ""), before, "the rest of the file")
     for host in ("127.0.0.1", "::1"):
         socket.create_connection((host, 7443)).close()
     state = snapshot(m)

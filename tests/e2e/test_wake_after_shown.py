@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: MIT
 """Where wake_after comes from, and how the command line and the dashboard say who is informed, who is woken, and when."""
-import os
 import re
-import subprocess
 import time
 from datetime import datetime
 
 from browser import Browser, fill, open_details, pick
-from lab import BUILD, REGIONS, Coordinator, Lab, check, equal, wait_for, write
+from lab import REGIONS, Coordinator, Lab, check, equal, wait_for
 from needs import needs
 from peers import Network, Receiver, Site
 from test_dashboard import log_in, look, speak
@@ -30,32 +28,19 @@ def fail_job(c: Coordinator) -> str:
 
 @needs(seconds=5)
 def test_wake_after_sources(lab: Lab) -> None:
-    """`status` suggests the option while it is unset and a channel can wake. The file in the state directory yields to coordinator.yml."""
-    both = channels(Receiver(lab, "chat"), Receiver(lab, "pager"))
-    c = lab.coordinator(channels=both[:1]).start()
+    """A coordinator without the key waits two minutes."""
+    c = lab.coordinator(channels=channels(Receiver(lab, "chat"), Receiver(lab, "pager")), wake_after=None).start()
     c.api.must("POST", "/api/v1/monitors", {"name": "job", "heartbeat": "1h"})
 
-    def shown() -> tuple[bool, list[str]]:
+    def shown() -> list[str]:
         row = re.search(r"(?m)^ *pager .*", lab.cli(c, "route", "explain", "job").stdout)
-        return "wake_after: 2m" in " ".join(lab.cli(c, "status").stdout.split()), re.split(r"  +", row[0].strip())[1:3] if row else []
+        return re.split(r"  +", row[0].strip())[1:3] if row else []
 
-    equal(shown(), (False, []), "with only a chat")
-    reload(c, channels=both)
-    equal(shown(), (True, ["at once", "at once"]), "without the option")
-    path = write(os.path.join(c.dir, "wake_after"), "2m\n")
-    reload(c)
-    equal(shown(), (False, ["after 2m, if it is still open", "after 2m"]), "with the file")
+    equal(shown(), ["after 2m, if it is still open", "after 2m"], "without the key")
     for words in (["explain", "job"], ["monitor", "show", "job"]):
         check(re.search(r"notifies +chat\n +pager, wakes after 2m\n", lab.cli(c, *words).stdout), f"the recipients in {words}")
-    write(path, "")
-    reload(c)
-    equal(shown(), (True, ["at once", "at once"]), "with an empty file")
-    write(path, "soon\n")
-    checked = subprocess.run([os.path.join(BUILD, "quorate-coordinator"), "--check-config", "-c", c.path], env=lab.env, capture_output=True, text=True)
-    check(checked.returncode != 0 and f"{path}: the content is not accepted" in checked.stderr, checked.stderr)
-    write(path, "2m\n")
     reload(c, wake_after="0s")
-    equal(shown(), (False, ["at once", "at once"]), "with a value in coordinator.yml")
+    equal(shown(), ["at once", "at once"], "with a value in coordinator.yml")
 
 
 @needs(seconds=8)

@@ -25,7 +25,7 @@ static struct probe_health_facts facts_at(const struct fleet_setup *s, int probe
 static bool wakes(enum severity severity)
 {
 	static const struct planner_target pager = {.reach = REACH_WAKES};
-	static const struct planner_routing routing = {.wake = {true, WAKE_AFTER_MS}};
+	static const struct planner_routing routing = {.wake_after_ms = WAKE_AFTER_MS};
 	const struct planner_alert alert = {.kind = ALERT_PROBE, .severity = severity};
 
 	return waking_earliest_wall_ms(&alert, &(struct waking_path){.routing = &routing,

@@ -25,7 +25,6 @@ static const struct {
 	const char *name;
 	int64_t wake_after_ms;
 } quorums[] = {
-	{"quorate without `wake_after`", UNSET},
 	{"quorate, `wake_after: 1m`",    MINUTE_MS},
 	{"quorate, `wake_after: 2m`",    2 * MINUTE_MS},
 	{"quorate, `wake_after: 5m`",    5 * MINUTE_MS},

@@ -146,7 +146,7 @@ static int64_t plan(struct routing *r, struct routed_alert *a, struct watch *w, 
 	const struct planner_routing routing = {.targets = channels,
 		.n_targets = CHANNELS,
 		.regional_delay_ms = REGIONAL_DELAY_DEFAULT_MS,
-		.wake = w->wake};
+		.wake_after_ms = w->wake_after_ms};
 	struct planner_mark marks[CHANNELS];
 
 	a->alert.outage = outage_of(w, 0, now_ms);
@@ -181,7 +181,7 @@ static int64_t plan(struct routing *r, struct routed_alert *a, struct watch *w, 
 int64_t routing_follow(
 	struct routing *r, struct watch *w, const struct watch_actions *actions, int64_t now_ms)
 {
-	w->wake = (struct planner_wake){r->wake_after_ms != UNSET, r->wake_after_ms};
+	w->wake_after_ms = r->wake_after_ms;
 	r->sent[CHAT] = r->sent[PAGER] = r->opened[CHAT] = r->opened[PAGER] = 0;
 	for (int i = 0; i < actions->n; i++)
 		take(r, &actions->item[i], now_ms);

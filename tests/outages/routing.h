@@ -19,7 +19,7 @@ struct routed_alert {
 };
 
 struct routing {
-	int64_t wake_after_ms; /* UNSET: the option is not set */
+	int64_t wake_after_ms;
 	/* Is called when a message has ceased to be current, and may be NULL. */
 	void (*outdated)(void *arg, enum routed_channel channel, int64_t sent_ms, int64_t now_ms);
 	void *arg;

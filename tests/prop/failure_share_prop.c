@@ -274,7 +274,6 @@ static void test_outages_regions_and_paths_are_no_share(void **state UNUSED)
 		{5, {.steady = ALL_SEATS}, 0},
 		{3, {.steady = 1, .per_mille = 1}, 1},
 		{5, {.steady = 3, .per_mille = 1}, 1},
-		{3, {.per_mille = 250, .reason = REASON_TCP_TIMEOUT}, -1},
 	};
 	struct stage s;
 
@@ -284,8 +283,7 @@ static void test_outages_regions_and_paths_are_no_share(void **state UNUSED)
 			play(&s, rows[i].target, (5 + run / 5) * s.k.w->rule.interval_ms);
 			play(&s, (struct target){0}, 20 * s.k.w->rule.interval_ms);
 			assert_int_equal(s.opened[ALERT_FAILURES], 0);
-			if (rows[i].regional >= 0)
-				assert_int_equal(s.opened[ALERT_REGIONAL], rows[i].regional);
+			assert_int_equal(s.opened[ALERT_REGIONAL], rows[i].regional);
 			kit_clear(&s.k);
 		}
 }
@@ -300,8 +298,8 @@ static void test_the_alert_hides_no_other(void **state UNUSED)
 		int64_t within_ms;
 	} rows[] = {
 		{{.steady = ALL_SEATS}, ALERT_DOWN, 70000},
-		{{.steady = 1}, ALERT_REGIONAL, 255000},
-		{{.steady = 1, .reason = REASON_TCP_TIMEOUT}, ALERT_REGIONAL, 195000},
+		{{.steady = 1}, ALERT_REGIONAL, 900000},
+		{{.steady = 1, .reason = REASON_TCP_TIMEOUT}, ALERT_REGIONAL, 900000},
 	};
 	struct stage s;
 
@@ -311,8 +309,13 @@ static void test_the_alert_hides_no_other(void **state UNUSED)
 			play(&s, (struct target){.back_ends = 2}, 15 * MINUTE_MS);
 			int64_t since_ms = s.k.now_ms;
 			play(&s, rows[i].then, rows[i].within_ms);
-			assert_true(is_open(&s, ALERT_FAILURES) && is_open(&s, rows[i].kind));
-			assert_true(s.started_at_ms[rows[i].kind] >= since_ms - 3 * MINUTE_MS);
+			assert_true(is_open(&s, rows[i].kind));
+			/* A total outage continues the partial one. */
+			if (rows[i].kind != ALERT_DOWN) {
+				assert_true(is_open(&s, ALERT_FAILURES));
+				assert_true(
+					s.started_at_ms[rows[i].kind] >= since_ms - 3 * MINUTE_MS);
+			}
 			kit_clear(&s.k);
 		}
 }
@@ -382,7 +385,7 @@ static void test_one_probe_measures_the_share_of_a_balancer(void **state UNUSED)
 
 	for (int run = 0; run < 20; run++) {
 		start(&s, 1, 10000, run);
-		s.k.w->wake = (struct planner_wake){true, 20000};
+		s.k.w->wake_after_ms = 20000;
 		play(&s, (struct target){.back_ends = 3}, 5 * MINUTE_MS);
 		const struct partial *p = partial_of(s.k.w);
 		assert_true(p->checks > 0);
@@ -397,7 +400,7 @@ static void test_only_a_rate_limit_shortens_the_run(void **state UNUSED)
 	struct stage s;
 
 	start(&s, 1, 10000, 0);
-	s.k.w->wake = (struct planner_wake){true, 20000};
+	s.k.w->wake_after_ms = 20000;
 	play(&s, (struct target){.back_ends = 3}, 5 * MINUTE_MS);
 	s.k.w->pace = PACE_SCHEDULED;
 	s.k.w->paced_at_ms = s.k.now_ms;
@@ -425,7 +428,7 @@ static void test_requests_are_few(void **state UNUSED)
 	for (int run = 0; run < 180; run++) {
 		int i = run % 2, seats = rows[i].seats;
 		start(&s, seats, MINUTE_MS, run);
-		s.k.w->wake = (struct planner_wake){true, 2 * MINUTE_MS};
+		s.k.w->wake_after_ms = 2 * MINUTE_MS;
 		s.k.w->rule.takes_samples = true;
 		assert_int_equal(requests_in(&s, (struct target){0}, 10), 10 * seats);
 		assert_in_range(requests_in(&s, (struct target){.errors = 1}, 30) - 30 * seats,

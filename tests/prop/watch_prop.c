@@ -11,6 +11,7 @@
 #include <cmocka.h>
 
 #include "coordinator/core/confirm_pace.h"
+#include "coordinator/core/partial/failure_share.h"
 #include "tests/prop/rng.h"
 #include "tests/unit/watch_kit.h"
 #include "tests/unit/size.h"
@@ -233,7 +234,8 @@ static void check_alert(struct living *v, const struct watch_action *a)
 		*open = a->type == WATCH_CHANGE;
 	}
 	assert_true(!a->explained || a->kind == ALERT_REGIONAL);
-	assert_true(!a->promoted || (a->kind == ALERT_REGIONAL && a->type == WATCH_CLOSE));
+	assert_true(!a->promoted || ((a->kind == ALERT_REGIONAL || a->kind == ALERT_UNDETERMINED) &&
+					    a->type == WATCH_CLOSE));
 }
 
 static void check_actions(struct living *v)
@@ -276,8 +278,10 @@ static void check_unjudged(const struct watch *w, int64_t now_ms)
 	const struct quorum_rule *rule = &w->rule.quorum;
 	int64_t after_ms = w->rule.undetermined_after_ms;
 	struct tally t;
-	bool unjudged = watch_explain(w, now_ms, NULL, &t) == DECISION_UNDETERMINED ||
-			rule->seats - t.absent < rule->down;
+	enum decision decision = watch_explain(w, now_ms, NULL, &t);
+	bool most_fail = t.down > t.up + t.warning + t.split;
+	bool unjudged = decision == DECISION_UNDETERMINED || rule->seats - t.absent < rule->down ||
+			(decision != DECISION_DOWN && most_fail && w->undetermined_since_ms != 0);
 
 	if (w->held)
 		return;
@@ -286,11 +290,9 @@ static void check_unjudged(const struct watch *w, int64_t now_ms)
 		w->released_at_ms != 0 || w->slot[ALERT_DOWN].open)
 		return;
 	assert_true(slot->open || (t.absent == 0 && w->slot[ALERT_REGIONAL].open));
-	if (t.up + t.warning > 0)
-		assert_true(
-			slot->severity != SEVERITY_CRITICAL || w->damper[ALERT_UNDETERMINED].holds);
-	else if (t.down > 0 && now_ms - w->split_since_ms >= after_ms)
-		assert_int_equal(slot->severity, SEVERITY_CRITICAL);
+	/* When it becomes critical is a matter of the outage clock, which outage_clock_test plays. */
+	if (t.down == 0 && t.up + t.warning > 0)
+		assert_true(slot->severity != SEVERITY_CRITICAL);
 }
 
 /* What holds after every evaluation. */
@@ -638,7 +640,9 @@ static void test_votes_that_are_none(void **state)
 			vote.revision = b->k.w->rule.revision;
 			assert_false(
 				watch_vote(b->k.w, 99999, 0, &vote, b->k.now_ms, &b->k.actions));
-			if (b->k.w->voter[voter].scheduled.revision == vote.revision)
+			/* A late result is a request too, and counts toward a partial outage. */
+			if (b->k.w->voter[voter].scheduled.revision == vote.revision &&
+				!failure_share_applies(b->k.w))
 				assert_false(watch_vote(b->k.w, b->k.w->voter[voter].key, 0, &vote,
 					b->k.now_ms, &b->k.actions));
 		}

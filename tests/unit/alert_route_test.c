@@ -418,15 +418,15 @@ static void test_regional_is_information_first(void **state UNUSED)
 	assert_told("");
 	assert_true(shows_delay());
 	pass(MINUTE);
-	assert_told("opened acme/chat acme/pager");
+	assert_told("opened acme/chat");
 	assert_false(shows_delay());
 	regional(alerts_resolve);
 
 	regional(open_alert);
 	told[0] = '\0';
-	alerts_set_delays(alerts, 0, UNSET);
+	alerts_set_delays(alerts, 0, 0);
 	pass(0);
-	assert_told("opened acme/chat acme/pager");
+	assert_told("opened acme/chat");
 }
 
 static void test_worse_than_acknowledged(void **state UNUSED)

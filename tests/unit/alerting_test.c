@@ -137,7 +137,7 @@ static void test_down_alert_outlives_its_votes(void **state)
 	(void)state;
 	kit_start_down(&k);
 	int64_t since_ms = k.now_ms + 75001;
-	assert_string_equal(kit_run(&k, since_ms + 119999), "down>undetermined");
+	assert_string_equal(kit_run(&k, since_ms + 119999), "down>undetermined; burst 3+2");
 	assert_string_equal(kit_run(&k, since_ms + 120000), "change down unknown");
 	assert_string_equal(kit_run(&k, since_ms + 999999), "");
 	assert_string_equal(kit_all(&k, 0, "DD"), "undetermined>down; change down critical");

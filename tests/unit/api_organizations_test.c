@@ -57,7 +57,8 @@ static void it_comes_changes_and_goes(void **state UNUSED)
 		"no default");
 	o = asked(200, "PUT", ACME, "{\"title\":\"ACME\"}");
 	assert_string_equal(text_of(o, "title"), "ACME");
-	assert_null(json_object_get(o, "time_zone"));
+	assert_string_equal(text_of(o, "time_zone"), "Asia/Tokyo");
+	assert_null(json_object_get(o, "contacts"));
 	json_decref(o);
 	add_monitor("shop", "acme");
 	refused("DELETE", ACME, NULL, "monitor 'shop' belongs to it");

@@ -24,7 +24,8 @@ static const struct row {
 	int closes_minutes; /* from the end of the last bad phase */
 } rows[] = {
 	{ALERT_DOWN, "DDD", "aaa", 3, 6, 0},
-	{ALERT_FLAPPING, "DDD", "aaa", 3, 1, 11},
+	{ALERT_FLAPPING, "DDD", "aaa", 3, 96,
+		11}, /* it reports each outage that lasts, and its end */
 	{ALERT_SLOW, "www", "aaa", 1, 5, 11},
 	{ALERT_SLOW, "wwa", "waa", 9, 5, 11},
 	{ALERT_SLOW, "CCC", "www", 1, 5, 11},
@@ -35,7 +36,7 @@ static const struct row {
 	{ALERT_ADDRESSES, "www", "aaa", 2, 5, 11},
 	{ALERT_FAILURES, "DDD", "aaa", 1, 1, 28},
 	{ALERT_REGIONAL, "Daa", "aaa", 5, 5, 11},
-	{ALERT_UNDETERMINED, "---", "aaa", 5, 5, 11},
+	{ALERT_UNDETERMINED, "---", "aaa", 5, 53, 11}, /* and each loss of all votes that lasts */
 	{ALERT_FORECAST, "fff", "aaa", 40, 5, 181},
 	{ALERT_DIFFERS, "baa", "aaa", 5, 5, 11},
 	{ALERT_CHANGED, "bbb", "aaa", 2, 2, 31},

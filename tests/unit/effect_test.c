@@ -6,7 +6,6 @@
 #include "coordinator/notify/channels/pager.h"
 #include "coordinator/notify/channels/phone_words.h"
 #include "coordinator/notify/channels/sms_text.h"
-#include "coordinator/notify/channels/urgency.h"
 
 #define CRITICAL  "\"severity\":\"critical\","
 #define OPENED_AT "\"at\":\"2026-11-21T18:20:00.000Z\","
@@ -61,24 +60,22 @@ static bool calls(const struct row *row, const char *body)
 	return (cause != PHONE_NO_CAUSE) == (row->effect == EFFECT_WAKES);
 }
 
-/* Mobile applications are loud for all that wakes, except for warnings. */
 static bool sounds(const struct row *row, const char *body)
 {
 	struct notification *b = notification_new(body, &(struct notification_style){0});
-	bool loud = urgency_of(b) > URGENCY_WARNING;
-	bool must = row->effect == EFFECT_WAKES &&
-		    (strstr(row->data, "critical") || b->event.topic == TOPIC_COORDINATOR);
+	bool loud = notification_is_loud(b);
 
 	notification_free(b);
-	return row->effect == EFFECT_WAKES ? loud || !must : !loud;
+	return loud == (row->effect == EFFECT_WAKES);
 }
 
-/* A trigger for a changed alert updates its incident. PagerDuty reminds by itself, and gets no bundles. */
+/* A trigger for a changed alert or a reminder is for its open incident. A pager gets no bundles. */
 static bool pages(const struct row *row, const char *body)
 {
 	char key[] = "key",
 	     *event = pager_event(&(struct pager_options){.key = key}, kit_message(body));
-	bool opens = event && strstr(event, "\"trigger\"") && row->type != EVENT_CHANGED;
+	bool opens = event && strstr(event, "\"trigger\"") && row->type != EVENT_CHANGED &&
+		     row->type != EVENT_REMINDER;
 	bool begins =
 		row->type == EVENT_OPENED || row->type == EVENT_DEGRADED || row->type == EVENT_TEST;
 

@@ -88,7 +88,7 @@ static void files_differ_in_what_has_to_agree(void **state UNUSED)
 			"channels.pager"},
 		{"'channels':[" CHAT "," PAGER(KEY_A) "]", "'channels':[" PAGER(KEY_A) "," CHAT "]",
 			""},
-		{"'wake_after':'2m'", "", "wake_after"},
+		{"'wake_after':'2m'", "", ""},
 		{"'wake_after':'2m'", "'wake_after':'120s'", ""},
 		{"'regional_delay':'15m'", "", ""},
 		{"'regional_delay':'1m'", "", "regional_delay"},

@@ -42,9 +42,12 @@ static void test_flapping_stands_for_many(void **state)
 	assert_string_equal(turn(&k, 30000, "UUU"), "down>up; close down");
 	assert_string_equal(turn(&k, 30000, "DDD"), "up>down; open down critical");
 	assert_string_equal(turn(&k, 30000, "UUU"), "down>up; close down; open flapping critical");
+	/* The alert only changes, once the outages have added up to wake_after. */
 	for (int i = 0; i < 8; i++) {
-		assert_string_equal(turn(&k, 30000, "DDD"), "up>down");
-		assert_string_equal(turn(&k, 30000, "UUU"), "down>up");
+		assert_null(strstr(turn(&k, 30000, "DDD"), "open"));
+		assert_int_equal(k.w->state, STATE_DOWN);
+		assert_null(strstr(turn(&k, 30000, "UUU"), "close"));
+		assert_int_equal(k.w->state, STATE_UP);
 	}
 	assert_int_equal(watch_changes(&k.w[0], k.now_ms), 20);
 	int64_t last_ms = k.now_ms;
@@ -72,7 +75,8 @@ static void test_flapping_ends_down(void **state)
 		assert_string_equal(kit_run(&k, last_ms + i * 25000), "");
 		kit_all(&k, 0, "DDD");
 	}
-	assert_string_equal(kit_run(&k, last_ms + 100000), "open down critical; close flapping");
+	assert_string_equal(kit_run(&k, last_ms + 100000),
+		"change flapping critical; open down critical; close flapping");
 	kit_clear(&k);
 }
 

@@ -147,16 +147,16 @@ static void play(enum alert_kind kind, enum severity severity, const char *expec
 }
 
 static const struct push {
-	const char *keys, *with_wait, *critical, *warning;
+	const char *keys, *with_wait, *at_once;
 	const char *tests; /* a plain one, and a quiet one */
 } pushes[] = {
-	{NTFY, "2 | 5 | 2 | ", "5 | | 2 | ", "3 | | 2 | ", "5 2 "},
-	{"\"gotify\":\"a\",\"server_url\"", "2 | 8 | 2 | ", "8 | | 2 | ", "5 | | 2 | ", "8 2 "},
+	{NTFY, "2 | 5 | 2 | ", "5 | | 2 | ", "5 2 "},
+	{"\"gotify\":\"a\",\"server_url\"", "2 | 8 | 2 | ", "8 | | 2 | ", "8 2 "},
 	{"\"telegram\":\"1:a\",\"to\":\"1\",\"api_url\"", "off | on | off | ", "on | | off | ",
-		"off | | off | ", "on off "},
-	{PUSHOVER(""), "-1 | 1 | -1 | ", "1 | | -1 | ", "0 | | -1 | ", "1 -1 "},
-	{PUSHOVER(",\"priority\":0"), "0 | 0 | 0 | ", "0 | | 0 | ", "0 | | 0 | ", "0 -1 "},
-	{PUSHOVER(",\"priority\":2"), "-1 | 2 | -1 | ", "2 | | -1 | ", "2 | | -1 | ", "2 -1 "},
+		"on off "},
+	{PUSHOVER(""), "-1 | 1 | -1 | ", "1 | | -1 | ", "1 -1 "},
+	{PUSHOVER(",\"priority\":0"), "0 | 0 | 0 | ", "0 | | 0 | ", "0 -1 "},
+	{PUSHOVER(",\"priority\":2"), "-1 | 2 | -1 | ", "2 | | -1 | ", "2 -1 "},
 };
 
 /* The channel names the kind, so that a warning wakes too. */
@@ -170,9 +170,9 @@ static void waking_is_loud_and_informing_is_silent(void **state UNUSED)
 			add_channel(p->keys, alert_kind_names[kind]);
 			play(kind, SEVERITY_CRITICAL, p->with_wait);
 			play(kind, SEVERITY_WARNING, p->with_wait);
-			alerts_set_delays(w.c.alerts, 0, UNSET);
-			play(kind, SEVERITY_CRITICAL, p->critical);
-			play(kind, SEVERITY_WARNING, p->warning);
+			alerts_set_delays(w.c.alerts, 0, 0);
+			play(kind, SEVERITY_CRITICAL, p->at_once);
+			play(kind, SEVERITY_WARNING, p->at_once);
 			close_world();
 		}
 }
@@ -255,7 +255,7 @@ static void an_slo_alert_wakes_only_for_an_outage_that_lasts(void **state UNUSED
 				    chat = {.name = "chat", .reach = REACH_INFORMS};
 	const struct planner_routing routing = {.targets = (struct planner_target[]){sms, chat},
 		.n_targets = 2,
-		.wake = {.is_set = true, .after_ms = WAKE_MS}};
+		.wake_after_ms = WAKE_MS};
 	struct planner_alert alert = {.state = ALERT_OPEN,
 		.kind = ALERT_OBJECTIVE,
 		.severity = SEVERITY_CRITICAL,
@@ -296,9 +296,9 @@ static void a_failing_channel_wakes_in_place_of_its_alert(void **state UNUSED)
 		const char *kind, *heard; /* of the working channel */
 	} rows[] = {
 		{WAKE_MS, "coordinator", "2 | 5 | | "},
-		{UNSET, "coordinator", "5 | | | "},
+		{0, "coordinator", "5 | | | "},
 		{WAKE_MS, NULL, "2 2 | 5 | 2 | "},
-		{UNSET, NULL, "5 3 | | 2 | "},
+		{0, NULL, "5 2 | | 2 | "},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		open_world(rows[i].wake_after_ms);

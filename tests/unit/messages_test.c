@@ -14,7 +14,6 @@
 #include "coordinator/messages/short_reason.h"
 #include "coordinator/notify/channels/pager.h"
 #include "coordinator/notify/channels/sms_text.h"
-#include "coordinator/notify/channels/urgency.h"
 #include "coordinator/notify/digest/digest.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -546,7 +545,7 @@ static void the_recovery_of_a_flapping_monitor_wakes_nobody(void **state UNUSED)
 		json_t *message = message_of(&changes[works].sample, CHANGE);
 		struct notification *b = notification_now(message, NOTIFICATION_ENGLISH, 0);
 		assert_int_equal(pagerduty_channel.hears(NULL, &b->event), !works);
-		assert_int_equal(urgency_of(b) == URGENCY_OVER, works);
+		assert_false(works && notification_is_loud(b));
 		assert_int_equal(notification_color(b) == NOTIFICATION_GOOD, works);
 		notification_free(b);
 		json_decref(message);
@@ -559,7 +558,7 @@ static void a_waking_digest_of_worse_alerts_is_loud(void **state UNUSED)
 
 	json_object_set_new(digest, EVENT_WAKES_MEMBER, json_true());
 	struct notification *b = notification_now(digest, NOTIFICATION_ENGLISH, 0);
-	assert_int_equal(urgency_of(b), URGENCY_CRITICAL);
+	assert_true(notification_is_loud(b));
 	notification_free(b);
 	json_decref(digest);
 }

@@ -6,7 +6,6 @@
 #include "coordinator/notify/channels/chat_text.h"
 #include "coordinator/notify/channels/sms_text.h"
 #include "coordinator/notify/channels/telegram.h"
-#include "coordinator/notify/channels/urgency.h"
 
 #define MESSAGE(type, data) "{\"type\":\"" type "\",\"data\":{" data "}}"
 #define CRITICAL            "\"severity\":\"critical\",\"state\":\"open\""
@@ -48,34 +47,34 @@ static void bad_keys_are_explained_without_secrets(void **state UNUSED)
 	}
 }
 
-static void each_message_has_its_urgency(void **state UNUSED)
+static void each_message_has_its_loudness(void **state UNUSED)
 {
 	static const struct {
 		const char *body;
-		enum urgency urgency;
+		bool is_loud;
 	} table[] = {
-		{OPENED, URGENCY_CRITICAL},
-		{MESSAGE("alert.reminder", CRITICAL), URGENCY_CRITICAL},
-		{MESSAGE("alert.opened", "\"severity\":\"warning\""), URGENCY_WARNING},
-		{MESSAGE("alert.acknowledged", CRITICAL), URGENCY_WARNING},
-		{MESSAGE("alert.closed", CRITICAL), URGENCY_OVER},
-		{TEST, URGENCY_CRITICAL},
-		{MESSAGE("coordinator.degraded", ""), URGENCY_NOTICE},
+		{OPENED, true},
+		{MESSAGE("alert.reminder", CRITICAL), true},
+		{MESSAGE("alert.opened", "\"severity\":\"warning\""), true},
+		{MESSAGE("alert.acknowledged", CRITICAL), false},
+		{MESSAGE("alert.closed", CRITICAL), false},
+		{TEST, true},
+		{MESSAGE("coordinator.degraded", ""), true},
 		{MESSAGE("alerts.digest", "\"groups\":{\"closed\":{\"alerts\":1}},\"alerts\":[{"
 					  "\"event\":\"closed\"," CRITICAL "}]"),
-			URGENCY_OVER},
+			false},
 		{MESSAGE("alerts.digest", "\"groups\":{\"closed\":{\"alerts\":1}},\"alerts\":[{"
 					  "\"event\":\"changed\"," CRITICAL "}]"),
-			URGENCY_OVER},
+			false},
 		{"{\"wakes\":true,\"type\":\"alerts.digest\",\"data\":{\"groups\":{\"closed\":{"
 		 "\"alerts\":1}},\"alerts\":[{\"event\":\"changed\"," CRITICAL "}]}}",
-			URGENCY_CRITICAL},
+			true},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		struct notification *b =
 			notification_new(table[i].body, &(struct notification_style){0});
-		if (urgency_of(b) != table[i].urgency)
-			fail_msg("%s: %d", table[i].body, (int)urgency_of(b));
+		if (notification_is_loud(b) != table[i].is_loud)
+			fail_msg("%s", table[i].body);
 		notification_free(b);
 	}
 }
@@ -236,7 +235,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(bad_keys_are_explained_without_secrets),
-		cmocka_unit_test(each_message_has_its_urgency),
+		cmocka_unit_test(each_message_has_its_loudness),
 		cmocka_unit_test(telegram_responses_have_their_meaning),
 		STAGED(what_wakes_is_no_reply_in_google_chat),
 		cmocka_unit_test(an_sms_has_two_segments_and_the_case),

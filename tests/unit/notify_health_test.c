@@ -53,7 +53,7 @@ static void the_third_rejection_is_reported_at_once(void **state)
 	assert_string_equal(reports, "");
 	deliver(s, 3, "alert.opened");
 	assert_string_equal(reports, "-");
-	deliver(s, 4, "alert.reminder"); /* PagerDuty does not get it, so it is no success */
+	deliver(s, 4, "alert.changed"); /* PagerDuty does not get it, so it is no success */
 	assert_non_null(find_trouble(s).trouble);
 	deliver(s, 5, "alert.opened");
 	assert_null(find_trouble(s).trouble);

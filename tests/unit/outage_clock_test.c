@@ -20,7 +20,7 @@
 struct row {
 	const char *name, *script, *expected;
 	int interval_s, after_s, recovered_after_s, edit_at_s, stall_at_s, parent_until_s;
-	bool no_rounds, no_wake, shared;
+	bool no_rounds, no_wait, shared;
 };
 
 struct play {
@@ -129,7 +129,7 @@ static bool play(const struct row *row)
 {
 	int n = (int)strcspn(strchr(row->script, ':') + 1, " ");
 	struct watch_rule rule = kit_rule(n, n / 2 + 1, n == 3 || n == 5 ? 2 : 1);
-	struct play p = {.row = row, .routing.wake_after_ms = row->no_wake ? UNSET : 2 * MINUTE_MS};
+	struct play p = {.row = row, .routing.wake_after_ms = row->no_wait ? 0 : 2 * MINUTE_MS};
 
 	rule.interval_ms = row->interval_s ? row->interval_s * SECOND_MS : MINUTE_MS;
 	rule.undetermined_after_ms = watch_undetermined_after_ms(rule.interval_ms, UNSET);
@@ -167,7 +167,7 @@ static void pages_follow_the_votes(void **state UNUSED)
 		{"rare checks, a restart and a broken server", "-900:5UU 200:555 220:5UU", "", .interval_s = 600},
 		{"no extra checks", "0:D 20:U", "120 down!", .interval_s = 600, .no_rounds = true},
 		{"nobody can check again", "0:DDD 30:---", .expected = "133 down! unchecked"},
-		{"without wake_after", "0:DDD", "4 down!", .no_wake = true},
+		{"wake_after: 0s", "0:DDD", "4 down!", .no_wait = true},
 		{"slow for long", "0:S", "122 slow!", .interval_s = 600},
 		{"slow briefly", "0:S 20:U", "", .interval_s = 600},
 		{"most see an error of the target", "0:55U", .expected = "122 down!"},
@@ -218,7 +218,7 @@ static void a_banned_parent_explains_only_bans(void **state UNUSED)
 		struct kit k[2];
 		for (int i = 0; i < 2; i++) {
 			kit_start_down(&k[i]);
-			k[i].w->wake = (struct planner_wake){true, 2 * MINUTE_MS};
+			k[i].w->wake_after_ms = 2 * MINUTE_MS;
 			for (int v = 0; v < 3 && bans >> i & 1; v++)
 				k[i].w->voter[v].scheduled.refusal = REFUSAL_FORBIDDEN;
 		}

@@ -31,7 +31,7 @@ static void each_message_is_an_event_of_its_incident(void **state UNUSED)
 					 "UTC\\nSeverity: critical\\n\"}}}"},
 		{"{\"type\":\"alert.acknowledged\"," ALERT, EVENT("acknowledge") "\"01a2\"}"},
 		{"{\"type\":\"alert.closed\"," ALERT, EVENT("resolve") "\"01a2\"}"},
-		{"{\"type\":\"alert.reminder\"," ALERT, NULL},
+		{"{\"wakes\":false,\"type\":\"alert.reminder\"," ALERT, NULL},
 		{"{\"type\":\"alert.changed\",\"data\":{\"id\":\"1\",\"state\":\"closed\"}}", NULL},
 		{"{\"type\":\"alert.changed\",\"data\":{\"id\":\"1\",\"state\":\"acknowledged\"}}",
 			NULL},
@@ -82,7 +82,7 @@ static void severities_are_those_of_pagerduty(void **state UNUSED)
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		char *body = mem_printf(
-			"{\"type\":\"alert.changed\",\"data\":{\"id\":\"1\",\"state\":\"open\",\"severity\":\"%s\"}}",
+			"{\"wakes\":true,\"type\":\"alert.changed\",\"data\":{\"id\":\"1\",\"state\":\"open\",\"severity\":\"%s\"}}",
 			cases[i][0]);
 		char *text = pager_event(&options, kit_message(body));
 		json_t *event = json_loads(text, 0, NULL);
@@ -196,7 +196,6 @@ static void only_a_new_reason_to_wake_ends_an_acknowledgement(void **state)
 		int notified;
 	} table[] = {
 		{"01a2", ABOUT("opened", "\"repeated\":true,", "open"), 0},
-		{"01a2", ABOUT("changed", "", "open"), 0},
 		{"01a2", WAKES, 1},
 		{"quorate-store-state",
 			"{\"type\":\"coordinator.degraded\",\"data\":{\"store\":\"state\"}}", 0},

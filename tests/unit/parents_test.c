@@ -262,7 +262,7 @@ static void test_released_into_silence(void **state)
 	kit_start_blocked(&k, BLOCK_PARENT);
 	watch_block(k.w, BLOCK_NONE, k.now_ms);
 	int64_t votes_ms = k.now_ms;
-	assert_string_equal(kit_run(&k, votes_ms + 75001 + 119999), "down>undetermined");
+	assert_string_equal(kit_run(&k, votes_ms + 75001 + 119999), "down>undetermined; burst 3+2");
 	assert_string_equal(kit_run(&k, votes_ms + 75001 + 120000), "open undetermined unknown");
 	kit_clear(&k);
 }

@@ -58,7 +58,7 @@ static void begin(struct stage *s, const struct planner_step *steps, size_t n)
 	for (size_t i = CHAT; i < TARGETS; i++)
 		s->targets[i].waits = true;
 	s->routing = (struct planner_routing){
-		s->targets, TARGETS, &s->route, 1, REGIONAL_DELAY_DEFAULT_MS, TWO_MINUTES};
+		s->targets, TARGETS, &s->route, 1, REGIONAL_DELAY_DEFAULT_MS, 2 * MINUTE_MS, false};
 	s->history = (struct planner_history){.recipients = s->recipients, .clocks = s->clocks};
 }
 
@@ -129,7 +129,7 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		enum alert_kind kind;
 		enum severity severity;
 		struct outage outage;
-		bool unset, blind, informs_only, uninformed;
+		bool blind, informs_only, uninformed;
 		struct planner_wake of_route, of_monitor;
 		unsigned route_kinds, route_severities, ana_kinds;
 		struct strings route_reasons;
@@ -139,18 +139,14 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		{.sent = INFORMED, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE},
 		{.sent = INFORMED, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE, .route_severities = 1U << SEVERITY_CRITICAL},
 		{.sent = LATER, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE, .route_kinds = 1U << ALERT_CERTIFICATE},
-		{.sent = AT_ONCE, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE, .unset = true},
 		{.sent = "0 hook opening, 900 ana opening!", ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE, .uninformed = true},
 		{.sent = LATER, ALERT_SLOW, SEVERITY_CRITICAL, .outage.distant = 1U << ALERT_CERTIFICATE},
-		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .unset = true},
-		{.sent = AT_ONCE, ALERT_PROBE, SEVERITY_WARNING, .unset = true},
 		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .of_route = {true, 0}},
-		{.sent = LATER, ALERT_DOWN, SEVERITY_CRITICAL, .unset = true, .of_route = {true, 0}, .of_monitor = TWO_MINUTES},
+		{.sent = LATER, ALERT_DOWN, SEVERITY_CRITICAL, .of_route = {true, 0}, .of_monitor = TWO_MINUTES},
 		{.sent = LATER, ALERT_DOWN, SEVERITY_UNKNOWN, .outage.severity = SEVERITY_CRITICAL},
 		{.sent = INFORMED, ALERT_PROBE, SEVERITY_UNKNOWN},
 		{.sent = INFORMED, ALERT_PROBE, SEVERITY_WARNING},
 		{.sent = LATER, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .route_severities = 1U << SEVERITY_CRITICAL},
-		{.sent = AT_ONCE, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .unset = true, .blind = true, .route_severities = 1U << SEVERITY_CRITICAL},
 		{.sent = LATER, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .route_kinds = 1U << ALERT_PROBE, .route_reasons = {old_code, 1}},
 		{.sent = LATER, ALERT_SLOW, SEVERITY_WARNING, .route_kinds = 1U << ALERT_SLOW},
 		{.sent = LATER, ALERT_SLOW, SEVERITY_WARNING, .route_severities = 1U << SEVERITY_WARNING},
@@ -159,7 +155,6 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		{.sent = "0 hook opening", ALERT_CERTIFICATE, SEVERITY_WARNING, .informs_only = true, .uninformed = true},
 		{.sent = INFORMED ", 460 push waking!, 460 ana opening!", ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock.failing_at_ms = BEGAN_MS}},
 		{.sent = "0 hook opening, 100 ana opening!", ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock.failing_at_ms = BEGAN_MS}, .uninformed = true},
-		{.sent = AT_ONCE, ALERT_DOWN, SEVERITY_CRITICAL, .outage = {WATCHED, .clock.failing_at_ms = BEGAN_MS}, .unset = true},
 		{.sent = LATER, ALERT_CERTIFICATE, SEVERITY_CRITICAL, .outage = {WATCHED, .clock.failing_at_ms = BEGAN_MS}},
 		{.sent = INFORMED, ALERT_FLAPPING, SEVERITY_CRITICAL, .outage = {WATCHED}},
 		{.sent = LATER, ALERT_FLAPPING, SEVERITY_CRITICAL, .outage = {WATCHED, .view = ALERT_FLAPPING, .clock = {BEGAN_MS, BEGAN_MS, 0}}},
@@ -168,14 +163,12 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		{.sent = INFORMED, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .outage = {WATCHED}},
 		{.sent = LATER, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .outage = {WATCHED}, .route_kinds = 1U << ALERT_UNDETERMINED},
 		{.sent = INFORMED, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .outage.is_unattended = true},
-		{.sent = AT_ONCE, ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .outage.is_unattended = true, .unset = true},
 		{.sent = LATER, ALERT_UNDETERMINED, SEVERITY_CRITICAL, .blind = true, .outage.is_unattended = true},
 		{.sent = "", ALERT_UNDETERMINED, SEVERITY_UNKNOWN, .blind = true, .route_kinds = 1U << ALERT_DOWN},
 		{.sent = "0 chat opening, 0 push opening, 100 push waking!, 100 ana opening!", ALERT_UNDETERMINED, SEVERITY_CRITICAL, .blind = true, .route_kinds = 1U << ALERT_DOWN},
 		{.sent = "0 hook opening, 900 chat opening, 900 push opening", ALERT_REGIONAL, SEVERITY_WARNING},
 		{.sent = "0 hook opening, 280 chat opening, 280 push opening", ALERT_REGIONAL, SEVERITY_WARNING, .outage.has_regional_target_error = true},
 		{.sent = INFORMED, ALERT_REGIONAL, SEVERITY_WARNING, .informs_only = true},
-		{.sent = INFORMED, ALERT_REGIONAL, SEVERITY_WARNING, .informs_only = true, .unset = true},
 		{.sent = "0 hook opening, 900 ana opening!", ALERT_REGIONAL, SEVERITY_WARNING, .uninformed = true},
 	};
 	// clang-format on
@@ -188,7 +181,6 @@ static void the_table_of_the_manual_holds(void **state UNUSED)
 		s.alert.blind = row->blind;
 		s.alert.informs_only = row->informs_only;
 		s.alert.wake = row->of_monitor;
-		s.routing.wake.is_set = !row->unset;
 		s.route.wake = row->of_route;
 		s.route.kinds = row->route_kinds;
 		s.route.severities = row->route_severities;
@@ -434,7 +426,7 @@ static void an_early_acknowledgement_ends_as_an_incident_would(void **state UNUS
 		}
 }
 
-static void turning_wake_after_on_delays_no_escalation(void **state UNUSED)
+static void a_longer_wake_after_delays_no_escalation(void **state UNUSED)
 {
 	const struct planner_step steps[] = {
 		{0, TO(CHAT, ANA)}, {5 * MINUTE_MS, TO(BEN)}, {10 * MINUTE_MS, TO(CHO)}};
@@ -442,14 +434,14 @@ static void turning_wake_after_on_delays_no_escalation(void **state UNUSED)
 	for (int is_from_0_3_0 = 0; is_from_0_3_0 < 2; is_from_0_3_0++) {
 		struct stage s;
 		begin(&s, steps, 3);
-		s.routing.wake.is_set = false;
+		s.routing.wake_after_ms = 0;
 		run_until(&s, 500);
 		assert_sent(&s, "0 chat opening, 0 ana opening!, 300 ben opening!");
 		if (is_from_0_3_0) {
 			s.clocks[0].has_woken = false;
 			recipient(&s, ANA)->wakes_wall_ms = recipient(&s, BEN)->wakes_wall_ms = 0;
 		}
-		s.routing.wake.is_set = true;
+		s.routing.wake_after_ms = 2 * MINUTE_MS;
 		run_until(&s, 7200);
 		assert_sent(&s, "600 cho opening!");
 	}
@@ -461,10 +453,10 @@ static void passing_on_reaches_somebody_else(void **state UNUSED)
 		{10 * MINUTE_MS, TO(ANA_SMS)}, {15 * MINUTE_MS, TO(BEN)},
 		{20 * MINUTE_MS, TO(CHO)}};
 
-	for (int is_set = 0; is_set < 2; is_set++) {
+	for (int64_t minutes = 0; minutes <= 2; minutes += 2) {
 		struct stage s;
 		begin(&s, steps, 5);
-		s.routing.wake.is_set = is_set;
+		s.routing.wake_after_ms = minutes * MINUTE_MS;
 		run_until(&s, 110);
 		s.log[0] = '\0';
 		s.alert.passed_on_by = "ana";
@@ -512,7 +504,7 @@ static void a_covered_alert_wakes_nobody(void **state UNUSED)
 	struct stage s;
 
 	begin(&s, everybody, 1);
-	s.routing.wake.is_set = false;
+	s.routing.wake_after_ms = 0;
 	s.alert.covered = true;
 	run(&s);
 	assert_false(s.result.reaches_nobody);
@@ -593,7 +585,7 @@ int main(void)
 		cmocka_unit_test(a_damped_spike_pages_only_if_it_returns),
 		cmocka_unit_test(a_dip_repeats_no_step),
 		cmocka_unit_test(an_early_acknowledgement_ends_as_an_incident_would),
-		cmocka_unit_test(turning_wake_after_on_delays_no_escalation),
+		cmocka_unit_test(a_longer_wake_after_delays_no_escalation),
 		cmocka_unit_test(passing_on_reaches_somebody_else),
 		cmocka_unit_test(an_unreachable_step_is_over),
 		cmocka_unit_test(another_address_is_another_recipient),

@@ -207,8 +207,8 @@ static int number_of(const char *const *names, const char *name)
 /* "chat +0s silent, boss +600s once". ALERT has two labels at most. */
 static char *told(const struct receivers *rc, const char *alert, int64_t wall_ms)
 {
-	struct planner_routing *routing = routing_new(NULL, "acme", rc,
-		(struct routing_delays){REGIONAL_DELAY_DEFAULT_MS, UNSET}, wall_ms);
+	struct planner_routing *routing = routing_new(
+		NULL, "acme", rc, (struct routing_delays){REGIONAL_DELAY_DEFAULT_MS, 0}, wall_ms);
 	json_t *document = json(alert), *value;
 	struct planner_alert about = {
 		.kind = (enum alert_kind)number_of(alert_kind_names, member_text(document, "kind")),

@@ -91,16 +91,6 @@ static void former_ports_are_added_or_replaced(void **state UNUSED)
 	json_decref(ports);
 }
 
-static void wake_after_is_appended(void **state UNUSED)
-{
-	char *text = setup_text_add_wake_after("url: x # mine", "2m");
-
-	assert_non_null(strstr(text, "url: x # mine\n# "));
-	assert_non_null(strstr(text, "\nwake_after: 2m\n"));
-	free(text);
-	expect(setup_text_add_wake_after("{\"url\": \"x\"}\n", "2m"), "refused");
-}
-
 static void addresses_are_validated(void **state UNUSED)
 {
 	static const char *const good[] = {"a.test", "192.0.2.1:443", "[2001:db8::1]", "[::1]:1"};
@@ -121,7 +111,6 @@ int main(void)
 		cmocka_unit_test(an_item_is_added_to_a_list_in_any_usual_form),
 		cmocka_unit_test(listen_is_added_or_replaced),
 		cmocka_unit_test(former_ports_are_added_or_replaced),
-		cmocka_unit_test(wake_after_is_appended),
 		cmocka_unit_test(addresses_are_validated),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -46,8 +46,8 @@ static void a_short_outage_is_no_news(void **state UNUSED)
 	static const struct {
 		int64_t after_ms, own_ms, coordinator_ms, lasts_ms;
 		size_t mails;
-	} rows[] = {{0, UNSET, UNSET, 0, 2}, {300, UNSET, UNSET, 299, 0}, {300, UNSET, 100, 300, 2},
-		{0, 300, UNSET, 299, 0}, {0, UNSET, 300, 299, 0}, {100, UNSET, 300, 300, 2},
+	} rows[] = {{0, UNSET, 0, 0, 2}, {300, UNSET, 0, 299, 0}, {300, UNSET, 100, 300, 2},
+		{0, 300, 0, 299, 0}, {0, UNSET, 300, 299, 0}, {100, UNSET, 300, 300, 2},
 		{0, 0, 300, 0, 2}};
 	char url[] = "https://status.example.com/";
 	const struct status_page page = {0};

@@ -230,15 +230,7 @@ static void an_acknowledgement_does_not_cover_the_expiry(void **state)
 	assert_int_equal(alert_of(*state, ALERT_REGIONAL)->state, ALERT_OPEN);
 }
 
-static void a_regional_alert_that_wakes_takes_over(void **state)
-{
-	struct world *w = *state;
-
-	alerts_set_delays(w->k.c.alerts, 0, UNSET);
-	assert_int_equal(expire(w), 0);
-}
-
-static void one_that_only_informs_takes_over_when_acknowledged(void **state)
+static void a_regional_alert_takes_over_when_acknowledged(void **state)
 {
 	struct world *w = *state;
 
@@ -276,8 +268,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(an_acknowledgement_does_not_cover_the_expiry),
-		TEST(a_regional_alert_that_wakes_takes_over),
-		TEST(one_that_only_informs_takes_over_when_acknowledged),
+		TEST(a_regional_alert_takes_over_when_acknowledged),
 		TEST(pauses_and_restarts_keep_the_confirmation),
 	};
 

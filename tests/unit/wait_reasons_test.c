@@ -179,10 +179,10 @@ static const struct {
 		"alert closes; that takes 50 s at most"},
 	{flapping, "flapping", NOW + 540000,
 		"changed 7 times between up and down in the last 1h: one flapping alert covers "
-		"them, until the state has been stable for 10m"},
+		"them, until the state has been stable for 10m; it reports each outage that lasts for wake_after"},
 	{flapping_restored, "flapping", NOW + 540000,
 		"changed repeatedly between up and down: one flapping alert covers them, until "
-		"the state has been stable for 10m"},
+		"the state has been stable for 10m; it reports each outage that lasts for wake_after"},
 	{certificate, "certificate", 0,
 		"only some checks get the expiring certificate, so its alert closes when 26 more checks in a row have got another one"},
 	{after, "after", NOW + 240000,
@@ -203,12 +203,12 @@ static const struct {
 		"they are repeated again in 45 s at the latest"},
 	{backoff_and_calm, NULL, 0, NULL},
 	{undetermined, "undetermined_after", NOW + 90000,
-		"it has been undetermined for 30 s: an alert opens if that persists, in 90 s"},
+		"it has been undetermined for 30 s: an alert opens if that persists, in 90 s at the latest"},
 	{undetermined_in_maintenance, "maintenance", AT_2100,
 		"no alert opens before 2100-01-01T00:00:00.000Z, when its maintenance ends; then "
 		"it is checked again, and remaining failures raise alerts"},
 	{up_without_quorum, "undetermined_after", NOW + 90000,
-		"it has had too few votes to confirm an outage for 30 s: an alert opens if that persists, in 90 s"},
+		"it has had too few votes to confirm an outage for 30 s: an alert opens if that persists, in 90 s at the latest"},
 	{intermittent, "intermittent", 0,
 		"no regional alert opens until a probe fails 4 checks in a row: the failures come and go, "
 		"and count towards a failures alert"},

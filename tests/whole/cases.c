@@ -87,6 +87,15 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 	c->closed = closes ? c->closed | BIT(m->to) : c->closed & ~BIT(m->to);
 	if (closes)
 		c->closed_s = j->now_s;
+	if (m->loud || closes)
+		c->awaits_page &= ~BIT(m->to);
+	else if (m->to == TO_BOSS)
+		c->awaits_page |= BIT(m->to);
+	/* The incident of those who were woken has continued from an earlier alert of this outage. */
+	for (struct case_file *old = j->cases; closes && c->kind == KIND_DOWN && old < c; old++)
+		if ((m->to == TO_PAGER || m->to == TO_BOSS) && old->subject == c->subject &&
+			old->kind == KIND_FLAPPING && !(old->open & BIT(TO_LOG)))
+			old->open &= ~BIT(m->to);
 	if (closes && m->to == TO_LOG && c->kind == KIND_DOWN)
 		end_acknowledgement(j, c);
 	/* A comment on a suspended alert shows its changes, but they wake only afterwards. */
@@ -130,6 +139,23 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 
 /* ---- each second */
 
+static bool is_threshold(enum kind kind)
+{
+	return kind == KIND_SLOW || kind == KIND_LOSS || kind == KIND_VALUE;
+}
+
+bool cases_may_have_worsened(const struct judge *j, const struct case_file *c)
+{
+	if (c->kind != KIND_DOWN || c->opened_s == NEVER ||
+		world_is(&j->world, c->subject, WITH_JOB))
+		return false;
+	const struct knowledge *k = &j->of[c->subject];
+
+	return (k->disputed_s >= c->opened_s && k->disputed_s < j->now_s) ||
+	       (j->world.set.option[OPTION_RECOVERED_AFTER] &&
+		       k->maybe_up_s > c->opened_s + DETECT_S && k->down != NO);
+}
+
 /* An acknowledgement covers one kind and severity, and one value. A closing covers the cause until it has ended. */
 static void follow_taken(struct judge *j, struct case_file *c)
 {
@@ -142,6 +168,12 @@ static void follow_taken(struct judge *j, struct case_file *c)
 	renewed |= c->kind == KIND_CERTIFICATE && c->unconfirmed && k->certificate_confirmed;
 	/* The outage that a person has closed may be over, although the quorum is still lost. */
 	renewed |= c->kind == KIND_UNDETERMINED && c->dismissed && cause->least < c->taken_level;
+	/* Without a wait, the incident of a threshold ends when it ceases to be critical. */
+	renewed |= !c->dismissed && c->kind != KIND_DOWN && c->taken_level == LEVEL_CRITICAL &&
+		   cause->least < LEVEL_CRITICAL && is_threshold(c->kind);
+	/* A flapping alert reports each new outage. */
+	renewed |= cases_may_have_worsened(j, c) ||
+		   (c->kind == KIND_FLAPPING && !c->dismissed && k->down != NO);
 	bool may_end = cause->least == LEVEL_NONE && (c->dismissed || !(c->open & BIT(TO_LOG)));
 	bool may_return = !c->dismissed && cause->maybe_suspended_s >= j->now_s - SLACK_S;
 

@@ -402,7 +402,7 @@ static const struct rule {
 	[KIND_FAILURES]     = {see_failures,     FAILURES_WINDOW_S + DETECT_S, FAILURES_WINDOW_S * 3 / 2, 0, true},
 	[KIND_REGIONAL]     = {see_regional,     2 * DETECT_S, SLACK_S, CALM_S, false},
 	[KIND_UNDETERMINED] = {see_undetermined, DETECT_S + UNDETERMINED_S + SLACK_S, SLACK_S, CALM_S, false},
-	[KIND_FLAPPING]     = {see_flapping,     0, CALM_S, 0, false},
+	[KIND_FLAPPING]     = {see_flapping,     0, CALM_S + INTERVAL_S, 0, false},
 	[KIND_PROBE]        = {see_probe,        PROBE_S, PROBE_S, 0, false},
 	[KIND_OBJECTIVE]    = {see_objective,    BURN_S, DELIVERY_S, 0, false},
 	[KIND_FORECAST]     = {see_forecast,     FORECAST_ROUND_S + DETECT_S, FORECAST_ROUND_S + DETECT_S, HISTORY_MAX_S, true},
@@ -514,8 +514,10 @@ static enum sure is_suspended(const struct judge *j, int subject, enum kind kind
 	if (subject == SLO)
 		return j->of[SHOP].alerted && j->of[SHOP].maybe_handled_s < j->now_s ? NO : MAYBE;
 	const struct knowledge *k = &j->of[subject];
-	bool parent =
-		subject == SHOP && j->world.set.option[OPTION_PARENT] && j->of[SWITCH].down != NO;
+	/* A parent that fails without a quorum holds its children back too. */
+	bool parent = subject == SHOP && j->world.set.option[OPTION_PARENT] &&
+		      (j->of[SWITCH].down != NO ||
+			      j->cause[SWITCH][KIND_UNDETERMINED].shown == LEVEL_CRITICAL);
 
 	if (k->unsuspended_s < j->now_s || (rules[kind].yields && k->down == YES))
 		return YES;

@@ -161,8 +161,10 @@ static void write_configuration(bool logs)
 		"state_dir: %s/" STATE_DIR "\nlog_level: %s\n"
 		"channels: [{name: log, webhook: '" RECIPIENTS_URL "log'}]\n",
 		here, logs ? "info" : "error");
-	if (play->world.with[WITH_WAKE_AFTER] || play->world.with[WITH_GUARANTEES])
-		fprintf(out, "wake_after: %ds\n", play->world.given[GIVEN_WAKE_AFTER_S]);
+	fprintf(out, "wake_after: %ds\n",
+		play->world.with[WITH_WAKE_AFTER] || play->world.with[WITH_GUARANTEES]
+			? play->world.given[GIVEN_WAKE_AFTER_S]
+			: 0);
 	ensure(fclose(out) == 0);
 }
 

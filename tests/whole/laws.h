@@ -17,6 +17,7 @@
 #define QUORUM     2
 #define VOTE_S     (DETECT_S - 5) /* for which a vote may count */
 #define DELIVERY_S 15
+#define RECHECK_S  15 /* for the check before a page */
 #define RESEND_S                                                                                   \
 	65 /* after a start, for a message that was in flight; only webhooks have its time */
 #define NEVER               (-100000)
@@ -60,6 +61,7 @@ struct case_file {
 	int subject;
 	enum kind kind;
 	unsigned open, closed;         /* channels that have its opening, or its closing */
+	unsigned awaits_page;          /* push channels whose last message was quiet */
 	bool exhausted;                /* its error budget was spent when a person handled it */
 	int read_s[CHANNELS];          /* when each has got its last message */
 	enum level severity[CHANNELS]; /* the last one that each has read */
@@ -185,6 +187,8 @@ int causes_detect_s(enum kind kind);
 bool causes_suspect_probe(const struct judge *j);
 void cases_act(struct judge *j, const struct action *a, const json_t *saw);
 void cases_step(struct judge *j);
+/* Whether the outage of C was disputed and no longer is, or has returned before its alert closed. */
+bool cases_may_have_worsened(const struct judge *j, const struct case_file *c);
 /* To be called when the subject and the kind of C have become known. */
 void cases_begin(struct judge *j, struct case_file *c);
 void cases_take(struct judge *j, const struct message *m, struct case_file *c);

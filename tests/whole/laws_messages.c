@@ -11,9 +11,14 @@ static void require_order(struct judge *j, const struct message *m, const struct
 
 	if (c->restored || c->reopened_s != NEVER || (m->repeated && (open || closed)))
 		return;
+	/* An incident continues from one alert of an outage to the next. */
+	if ((m->to == TO_PAGER || m->to == TO_BOSS) && c->kind == KIND_DOWN &&
+		judge_open_alert(j, c->subject, KIND_FLAPPING, m->to))
+		return;
 	judge_require(j, LAW_ORDERED, !closed, "%s gets a message after the closing", to);
 	if (m->event == EVENT_OPENING || m->event == EVENT_TRIGGER || m->event == EVENT_BRIEF)
-		judge_require(j, LAW_ORDERED, !open, "%s gets a second opening", to);
+		judge_require(j, LAW_ORDERED, !open || (m->loud && c->awaits_page & BIT(m->to)),
+			"%s gets a second opening", to);
 	else /* A digest has only the latest state of an alert. */
 		judge_require(j, LAW_ORDERED, open || m->to == TO_CHAT,
 			"the first message to %s is no opening", to);
@@ -137,8 +142,15 @@ static void require_loudness(
 	const char *to = recipient_names[m->to], *name = subject_names[m->subject],
 		   *kind = kind_names[m->kind];
 
-	if (m->informs && (m->event <= EVENT_REMINDER ||
-				  (m->event == EVENT_UPDATE && (m->lapsed || is_worse(m, c)))))
+	/* A page follows a quiet message after its recheck, and a distant expiry only informs. So
+	 * does a flapping alert while its site works. The judge of waking/ demands the pages. */
+	bool may_be_quiet =
+		m->to == TO_BOSS && (m->event != EVENT_REMINDER || m->kind == KIND_CERTIFICATE ||
+					    m->kind == KIND_FLAPPING);
+
+	if (m->informs && !may_be_quiet &&
+		(m->event <= EVENT_REMINDER ||
+			(m->event == EVENT_UPDATE && (m->lapsed || is_worse(m, c)))))
 		judge_require(j, LAW_NOTIFIED, d->owed_for_s[m->to] <= m->at_s - since_s,
 			"%s is on duty, but is not woken for %s (%s)", to, name, kind);
 	/* While it was suspended, it may have improved and got worse again. */
@@ -146,7 +158,10 @@ static void require_loudness(
 			 j->cause[m->subject][m->kind].below_s[LEVEL_CRITICAL] >= c->read_s[m->to];
 	if (m->loud && m->event > EVENT_REMINDER && !m->repeated && !c->restored)
 		judge_require(j, LAW_UNDISTURBED,
-			m->event == EVENT_UPDATE && (is_worse(m, c) || meanwhile || c->taken_s > 0),
+			m->event == EVENT_UPDATE &&
+				(is_worse(m, c) || meanwhile || c->taken_s > 0 ||
+					c->awaits_page & BIT(m->to) ||
+					cases_may_have_worsened(j, c)),
 			"%s is woken by a change of %s (%s) that is not for the worse", to, name,
 			kind);
 }
@@ -289,8 +304,10 @@ void laws_of_message(struct judge *j, const struct message *m, const struct case
 		return;
 	if (wakes(m, c))
 		require_need(j, m, c, since_s);
-	/* What a person does with an alert is always sent. */
-	if ((m->event == EVENT_UPDATE || m->event == EVENT_TRIGGER) && c->touched_s < since_s)
+	/* What a person does with an alert is always sent, and so is the end of what has woken. */
+	bool ends_page = m->to == TO_BOSS && !m->loud && !(c->awaits_page & BIT(TO_BOSS));
+	if ((m->event == EVENT_UPDATE || m->event == EVENT_TRIGGER) && c->touched_s < since_s &&
+		!ends_page)
 		judge_require(j, LAW_UNDISTURBED,
 			j->cause[m->subject][m->kind].unsuspended_s >= since_s,
 			"%s gets an update about %s (%s), which is suspended",

@@ -4,6 +4,9 @@
 
 static int delay_of(const struct judge *j, int channel)
 {
+	/* A later step also waits for as long as the first one has. */
+	if (channel == TO_PAGER)
+		return DELIVERY_S + 2 * RECHECK_S;
 	if (channel != TO_CHAT)
 		return DELIVERY_S;
 	/* A digest also waits for the other monitors that lose their votes within an interval. */
@@ -65,6 +68,9 @@ static void require_closing(struct judge *j, const struct case_file *a, int c)
 	const struct duty *d = a->kind == KIND_DOWN ? &j->duty[a->subject] : &a->duty;
 	int ended_s = j->cause[a->subject][a->kind].shown_s[LEVEL_WARNING];
 
+	/* It may continue as the down alert, which a mute does not announce. */
+	if (a->kind == KIND_UNDETERMINED && j->of[a->subject].down != NO)
+		return;
 	if (j->now_s - ended_s == delay_of(j, c) && judge_is_settled(j) && !a->restored &&
 		!(d->without_closing & BIT(c)))
 		judge_require(j, LAW_ORDERED, !(a->open & BIT(c)),

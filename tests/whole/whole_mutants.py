@@ -68,7 +68,7 @@ MUTANTS = {
     "clock_needs_quorum": ("total", CLOCK, " || unjudged_most_fail(w, &s->tally)", ""),
     "recovery_empties_clock": ("majority", CLOCK, ".level_ms = at_ms - effective_start(g, drain)", ".level_ms = 0"),
     "pages_without_recheck": ("brief", "coordinator/core/outage/recheck.c", "w->rule.rounds == 0", "true"),
-    "pages_between_retries": ("brief", "coordinator/core/planner/waking.c", "max_i64(option->after_ms, RECONNECT_WAIT_MS)", "option->after_ms"),
+    "pages_between_retries": ("brief", "coordinator/core/planner/waking.c", "max_i64(after_ms, RECONNECT_WAIT_MS)", "after_ms"),
     "ban_hides_outage": ("unhindered", "coordinator/core/outage/worsening.c", "state->is_ban && !ban", "false"),
     # The five laws, and the table of when it is over.
     "only_same_kind_joins": ("alike", "coordinator/alerts/companions.c", "return alert_carries_outage(a, other);", "return other->kind == alert->kind;"),

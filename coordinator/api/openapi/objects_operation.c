@@ -178,7 +178,6 @@ OBJECT(reach) = {
 	{"unrouted_organizations", "[text]", "The organizations of those monitors, at most 20."},
 	{"channel_warnings?", "[text]", "Warnings about the first channels whose receiver the address policy forbids, unless they are already failing."},
 	{"unknown_organizations?", "[text]", "Up to 20 warnings about channels of coordinator.yml that name an unknown organization. Only for keys of all organizations."},
-	{"wakes_at_once?", "boolean", "A channel can wake people, and the installation has no wake_after. Only for keys of all organizations."},
 	{"failing_channels", "[failing_channel]", "The caller's channels that cannot deliver, at most 20."},
 	END};
 OBJECT(figures) = {

@@ -100,7 +100,7 @@ static void evaluate(struct replay *s)
 		const struct watch_action *a = &actions.item[i];
 		if (a->type == WATCH_ORDER_BURST)
 			again = !order_burst(s, a->rounds);
-		else if (a->type != WATCH_STATE && a->type != WATCH_ORDER_VOTER)
+		else if (a->type == WATCH_OPEN || a->type == WATCH_CHANGE || a->type == WATCH_CLOSE)
 			apply_alert_action(s, a);
 	}
 	/*

@@ -153,7 +153,6 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.is_watched = true,
 		.has_votes = w->has_votes,
 		.is_offline = is_offline(w),
-		.has_wake_after = w->wake.is_set,
 		.has_lasted = watch_timing(w)->clock.was_full,
 		.is_failing = is_monitor_failing(w),
 		.blocked = worsening->is_blocked,
@@ -271,7 +270,7 @@ bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum sev
 
 bool outage_replaces_down_alert(const struct outage *o, enum alert_kind kind, enum severity shown)
 {
-	return o->has_wake_after && !is_outage_kind(kind) && outage_is_carried_by(o, kind, shown);
+	return !is_outage_kind(kind) && outage_is_carried_by(o, kind, shown);
 }
 
 unsigned outage_kinds_for_people(const struct outage *o, enum alert_kind kind, enum severity shown)
@@ -318,8 +317,7 @@ bool outage_contradicts_recovery(const struct outage *o, enum alert_kind kind)
 bool outage_continues_after(const struct outage *o, enum alert_kind kind)
 {
 	/* Flapping must not end as a recovery while seats fail, even without a quorum. */
-	bool fails = outage_is_down(o) ||
-		     (o->has_wake_after && o->is_failing && alert_traits(kind)->stands_for_down);
+	bool fails = outage_is_down(o) || (o->is_failing && alert_traits(kind)->stands_for_down);
 
 	return fails && alert_traits(kind)->relation == RELATION_PART;
 }

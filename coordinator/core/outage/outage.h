@@ -21,12 +21,6 @@
 
 struct watch;
 
-/* The option wake_after. */
-struct planner_wake {
-	bool is_set;
-	int64_t after_ms;
-};
-
 enum outage_phase {
 	OUTAGE_NONE,
 	OUTAGE_HELD,  /* down, but a parent, maintenance or alert.after delays the alert */
@@ -63,8 +57,7 @@ struct outage {
 	bool has_votes;
 	bool is_offline; /* there are no votes, and a probe reports that its network has failed */
 	enum alert_kind view; /* the kind of the carrier, see outage_carrier() */
-	bool has_wake_after;
-	bool has_lasted; /* the wait is over, and a recheck has confirmed the outage */
+	bool has_lasted;      /* the wait is over, and a recheck has confirmed the outage */
 	bool is_failing; /* the clock runs, or the recovery is not confirmed or not reported yet */
 	bool blocked;    /* the target bans all seats that vote */
 	const char *reason;      /* the reason code at the start of the outage; NULL: unknown */
@@ -137,7 +130,7 @@ bool outage_makes_redundant(const struct outage *o, enum alert_kind kind, enum s
 bool outage_displaces(const struct outage *o, enum alert_kind kind);
 /* Whether the alert, whose displayed severity is SHOWN, carries the outage now. */
 bool outage_is_carried_by(const struct outage *o, enum alert_kind kind, enum severity shown);
-/* Whether wake_after is set, and the alert carries the outage instead of a down alert. */
+/* Whether the alert carries the outage instead of a down alert. */
 bool outage_replaces_down_alert(const struct outage *o, enum alert_kind kind, enum severity shown);
 /*
  * The kinds under which routes and channels select the alert, as 1 << kind for each. The first

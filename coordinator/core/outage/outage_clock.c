@@ -156,7 +156,7 @@ bool outage_clock_is_unsteady(int64_t break_ms, int64_t wait_ms)
 
 int64_t outage_clock_wait_ms(const struct watch *w)
 {
-	return max_i64(w->wake.after_ms, w->rule.after_ms);
+	return max_i64(w->wake_after_ms, w->rule.after_ms);
 }
 
 bool outage_clock_confirm_due(struct watch *w, int64_t at_ms, int64_t now_ms)
@@ -323,9 +323,9 @@ int64_t outage_clock_over_at(const struct watch *w)
 {
 	const struct outage_clock *c = &watch_timing(w)->clock;
 
-	if (!w->wake.is_set || !c->was_full || c->failing.from_ms != 0)
+	if (!c->was_full || c->failing.from_ms != 0)
 		return INT64_MAX;
-	return c->failing.until_ms + (c->was_unsteady ? w->wake.after_ms : 0);
+	return c->failing.until_ms + (c->was_unsteady ? w->wake_after_ms : 0);
 }
 
 static bool has_outage_alert(const struct watch *w, int64_t now_ms)

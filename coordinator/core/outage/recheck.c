@@ -44,7 +44,7 @@ bool recheck_confirm_due(struct watch *w, int64_t at_ms, int64_t now_ms)
 {
 	struct recheck *r = &watch_notes(w)->timing.recheck;
 
-	if (at_ms <= now_ms && (!w->wake.is_set || at_ms <= recheck_done_at(w)))
+	if (at_ms <= now_ms && at_ms <= recheck_done_at(w))
 		return true;
 	if (at_ms != INT64_MAX && (r->needed_at_ms == 0 || at_ms < r->needed_at_ms))
 		r->needed_at_ms = at_ms;
@@ -85,7 +85,7 @@ static int64_t next_awaited_at(const struct watch *w, int64_t after_ms)
 	const struct recheck *r = &watch_timing(w)->recheck;
 	int64_t at_ms = INT64_MAX;
 
-	if (r->needed_at_ms != 0 && w->wake.is_set)
+	if (r->needed_at_ms != 0)
 		next_at(r->needed_at_ms, after_ms, &at_ms);
 	if (r->requested_at_ms != 0)
 		next_at(r->requested_at_ms, after_ms, &at_ms);

@@ -35,7 +35,7 @@ void recheck_request(struct watch *w, int64_t at_ms);
 
 /*
  * Whether AT_MS, which may be INT64_MAX, has passed and is rechecked. If not, this schedules the
- * recheck and another evaluation of W. Without wake_after, AT_MS only has to have passed.
+ * recheck and another evaluation of W.
  */
 bool recheck_confirm_due(struct watch *w, int64_t at_ms, int64_t now_ms);
 void recheck_update(struct watch *w, const struct evaluation *s);

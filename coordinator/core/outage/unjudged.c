@@ -16,7 +16,7 @@ bool unjudged_applies(const struct watch *w, enum decision decision, const struc
 {
 	if (decision == DECISION_UNDETERMINED || tolerance_margin(&w->rule.quorum, tally) < 0)
 		return true;
-	return w->wake.is_set && decision != DECISION_DOWN && unjudged_most_fail(w, tally);
+	return decision != DECISION_DOWN && unjudged_most_fail(w, tally);
 }
 
 int64_t unjudged_silent_since(const struct watch *w)
@@ -54,13 +54,11 @@ static bool is_seen_down(struct watch *w, const struct evaluation *s)
 
 	if (w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL) {
 		if (s->tally.down > 0)
-			return lacks_up || (w->wake.is_set && clock.failing_at_ms != 0);
+			return lacks_up || clock.failing_at_ms != 0;
 		return lacks_up && remembered_count_down_seats(w, s) > 0 && has_valid_down_vote(w);
 	}
 	if (s->tally.down == 0)
 		return false;
-	if (!w->wake.is_set)
-		return lacks_up && (w->down || lasted(w->split_since_ms, wait_ms, s->now_ms));
 	if (outage_clock_wait_ms(w) < wait_ms)
 		wait_ms = outage_clock_wait_ms(w);
 	return !watch_is_blocked(w) &&
@@ -89,7 +87,7 @@ static int count_awaited_voters(const struct watch *w)
  */
 static bool may_open_early(const struct watch *w, int64_t now_ms)
 {
-	if (!w->wake.is_set || now_ms < unjudged_awaits_votes_until(w))
+	if (now_ms < unjudged_awaits_votes_until(w))
 		return false;
 	if (w->down && w->slot[ALERT_FLAPPING].open)
 		return false;
@@ -114,8 +112,8 @@ int64_t unjudged_awaits_votes_until(const struct watch *w)
 
 enum severity unjudged_decide_alert_severity(struct watch *w, const struct evaluation *s)
 {
-	bool stays_open = w->wake.is_set && w->undetermined_since_ms != 0 && w->has_votes &&
-			  w->slot[ALERT_UNDETERMINED].open;
+	bool stays_open =
+		w->undetermined_since_ms != 0 && w->has_votes && w->slot[ALERT_UNDETERMINED].open;
 	bool is_due = stays_open ||
 		      lasted(w->undetermined_since_ms, w->rule.undetermined_after_ms, s->now_ms);
 

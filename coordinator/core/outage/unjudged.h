@@ -4,15 +4,14 @@
  * only votes, so it covers every cause of their absence.
  *
  * 1. A monitor is *unjudged* while its decision is UNDETERMINED, while fewer seats vote than the
- *    quorum q, or, with wake_after, while most of the voting seats fail but are fewer than q. In
+ *    quorum q, or while most of the voting seats fail but are fewer than q. In
  *    the last two cases it can still be up, but no outage could be confirmed.
  * 2. When that has lasted for undetermined_after_ms, its `undetermined` alert opens with the
  *    severity UNKNOWN. No alert about a probe replaces it.
- * 3. The severity is CRITICAL if no seat says up, and some seat has said down for the same time. It
- *    stays so if that seat falls silent, but not if its votes are excluded. With wake_after, the
- *    outage clock or a page for its host decides instead, and then opens the alert early unless the
- *    policy states a longer time. That critical alert continues as the down alert, like a regional
- *    one.
+ * 3. The severity is CRITICAL once the outage clock is full, or its host is paged. The alert then
+ *    opens early, unless the policy states a longer time. It stays critical if the failing seat
+ *    falls silent, but not if its votes are excluded. It continues as the down alert, like a
+ *    regional one.
  * 4. While no seat says up in an undetermined decision, no regional alert opens.
  */
 #ifndef QUORATE_CORE_UNJUDGED_H

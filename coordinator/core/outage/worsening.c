@@ -71,7 +71,7 @@ static void report_worse_outage(struct watch *w, struct evaluation *s, struct wa
 	else if (state->severe_since_ms == 0 && s->down != 0)
 		state->severe_since_ms = s->now_ms;
 	if (state->severe_since_ms == 0 || w->block != BLOCK_NONE ||
-		!recheck_confirm_due(w, state->severe_since_ms + w->wake.after_ms, s->now_ms))
+		!recheck_confirm_due(w, state->severe_since_ms + w->wake_after_ms, s->now_ms))
 		return;
 	worsening_report(w, s, kind, state->severe_since_ms);
 	state->is_ban = ban;
@@ -109,9 +109,9 @@ int64_t worsening_due_at(const struct watch *w, int64_t *since_ms)
 
 	*since_ms = state->severe_since_ms;
 	if (w->slot[ALERT_DOWN].open || state->is_announced)
-		return *since_ms != 0 ? *since_ms + w->wake.after_ms : INT64_MAX;
+		return *since_ms != 0 ? *since_ms + w->wake_after_ms : INT64_MAX;
 	*since_ms = w->down_since_ms;
-	return w->wake.is_set ? announcement_at(w, state) : INT64_MAX;
+	return announcement_at(w, state);
 }
 
 static void report_flapping_outage(struct watch *w, struct evaluation *s, struct worsening *state)
@@ -159,7 +159,7 @@ static void report_loss_of_votes(struct watch *w, struct evaluation *s, struct w
 	state->had_votes = w->slot[ALERT_UNDETERMINED].severity == SEVERITY_UNKNOWN &&
 			   (state->had_votes || w->has_votes);
 	if (!state->had_votes || w->has_votes || w->block != BLOCK_NONE ||
-		!recheck_confirm_due(w, unjudged_silent_since(w) + w->wake.after_ms, s->now_ms))
+		!recheck_confirm_due(w, unjudged_silent_since(w) + w->wake_after_ms, s->now_ms))
 		return;
 	state->had_votes = false;
 	worsening_report(w, s, ALERT_UNDETERMINED, unjudged_silent_since(w));
@@ -169,10 +169,6 @@ void worsening_update_alerts(struct watch *w, struct evaluation *s)
 {
 	struct watch_timing *t = &watch_notes(w)->timing;
 
-	if (!w->wake.is_set) {
-		t->worsening = (struct worsening){0};
-		return;
-	}
 	update_reason(w, s, &t->worsening);
 	report_flapping_outage(w, s, &t->worsening);
 	report_worse_outage(w, s, t);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * An open alert must not hide a worse failure than the one for which it was routed or acknowledged.
- * Pure. With wake_after, the alert gets a WATCH_CHANGE when the worse failure has lasted for
+ * Pure. The alert gets a WATCH_CHANGE when the worse failure has lasted for
  * wake_after:
  *
  *   alert         was about                    and now

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The `failures` alert of a monitor that does not state expect.failures. Pure. packet_loss.h and,
- * with wake_after, partial.h can open it too.
+ * partial.h can open it too.
  *
  * If a sustained share of the scheduled checks fails with target errors (dispute.h), an alert opens
  * that only informs. A total outage, a restart and the steady failure of one seat do not count.

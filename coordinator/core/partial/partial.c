@@ -57,7 +57,7 @@ void partial_resume(struct watch *w, int64_t now_ms)
 
 static int64_t earliest_recovery_at(const struct watch *w, const struct partial *p)
 {
-	return p->failed_at_ms + w->wake.after_ms;
+	return p->failed_at_ms + w->wake_after_ms;
 }
 
 int64_t partial_steady_ms(const struct watch *w)
@@ -90,7 +90,7 @@ static int64_t steadily_down_at(const struct watch *w)
 
 static bool is_over(const struct watch *w, const struct partial *p, int64_t now_ms)
 {
-	if (!partial_applies(w) || now_ms >= steadily_down_at(w))
+	if (!failure_share_applies(w) || now_ms >= steadily_down_at(w))
 		return true;
 	if (p->phase != PARTIAL_OUTAGE && w->block >= BLOCK_PARENT)
 		return true;

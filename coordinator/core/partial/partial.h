@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Detects a partial outage, in which the target fails only some of its requests. Pure. It applies
- * with wake_after and without expect.failures.
+ * without expect.failures.
  *
  * PROBLEM. A site with one dead back end passes most confirmations, so it is rarely down for long
  * enough to page. A broken network path, a restart or a few stray errors must still page nobody.

@@ -246,7 +246,7 @@ bool partial_may_be_round_robin(const struct watch *w, const struct evaluation *
 
 	if (!votes_disagree || w->down)
 		return false;
-	if (!partial_applies(w) || w->rule.quorum.seats < PATH_ERROR_SEATS_MIN)
+	if (!failure_share_applies(w) || w->rule.quorum.seats < PATH_ERROR_SEATS_MIN)
 		return false;
 	for (const struct watch_voter *v = w->voter; v < w->voter + w->n_voters; v++)
 		if (v->is_in_run && recent_runs(w, v, s->now_ms) > 0 &&

@@ -43,11 +43,6 @@
 #define SUSPICION_END_CHECKS 20
 #define SAMPLING_END_CHECKS  12
 
-static inline bool partial_applies(const struct watch *w)
-{
-	return w->wake.is_set && failure_share_applies(w);
-}
-
 /* How long a change of a voter's result counts as recent: 70 s by default. */
 int64_t partial_change_window_ms(const struct watch *w);
 /* Whether the newest run of V began with a path error (dispute.h). */

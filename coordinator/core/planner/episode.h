@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Decides when an incident ends. Pure. An *episode* is what the manual calls an incident: it lasts
- * from a page until the paged recipients are notified that the failure is over. Episodes exist only
- * with wake_after (W).
+ * from a page until the paged recipients are notified that the failure is over. W is wake_after.
  *
  * PROBLEM. A service that crashes every minute opens and closes many alerts, but should page once.
  * Yet an open incident must not hide a new, worse outage.

@@ -60,15 +60,15 @@
  *    confirmation at once.
  * 10. A channel that can wake is woken no earlier than waking.h permits, and only after a recheck
  *     of that instant (recheck.h). If it can do nothing else, its opening waits for that time. It
- *     is woken once, and again by a later step, a reminder, or a change for the worse. With
- *     wake_after, the first step of a route that wakes somebody delays the pages of all later steps
+ *     is woken once, and again by a later step, a reminder, or a change for the worse.
+ *     The first step of a route that wakes somebody delays the pages of all later steps
  *     by as much as it had to wait, so that each person has the whole time of a step.
  * 11. The next step that reaches somebody else is due at once if a recipient passes the alert on,
  *    or if all recipients of the current step are unreachable. Those who are woken count first.
- * 12. With wake_after, an alert *joins* a wake-up that another alert of its cause sends: for that
+ * 12. An alert *joins* a wake-up that another alert of its cause sends: for that
  *     channel alone, its wait is over, and its first waking step may be up to JOIN_AHEAD_MS early.
  *     Other channels still wait as law 10 says.
- * 13. With wake_after, a wake-up for an outage or a critical threshold begins an episode
+ * 13. A wake-up for an outage or a critical threshold begins an episode
  *     (episode.h). Until it ends, the routes that have woken keep their clocks, and the woken
  *     recipients get no recovery. Without one, a failure is over when it ceases to be critical.
  * 14. An alert that only its customer handles stays active for the provider: for foreign routes,
@@ -103,6 +103,12 @@
  * failure up to an interval apart, and this is twice the default interval.
  */
 #define JOIN_AHEAD_MS (2 * MINUTE_MS)
+
+/* The wake_after of a route or a monitor, which overrides that of the installation. */
+struct planner_wake {
+	bool is_set;
+	int64_t after_ms;
+};
 
 /* ---- the routing of one organization. All is borrowed, and strings are compared bytewise. */
 
@@ -175,7 +181,8 @@ struct planner_routing {
 	const struct planner_route *routes;
 	size_t n_routes;
 	int64_t regional_delay_ms; /* how long regional alerts are delayed for people (law 8) */
-	struct planner_wake wake;  /* the default wake_after of the installation */
+	int64_t wake_after_ms;     /* of the installation */
+	bool wakes_at_once;        /* for a dry run that asks whom an alert reaches at all */
 };
 
 /* ---- the alert */

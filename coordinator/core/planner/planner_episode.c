@@ -66,14 +66,12 @@ static struct episode reconstruct_episode(const struct planner_pass *r)
 	bool flaps = alert_traits(r->alert->kind)->stands_for_down;
 
 	for (size_t i = 0; i < h->n_recipients && (flaps || episode_applies(r->alert)); i++) {
-		const struct planner_wake *option =
-			waking_effective_wake_after(r->alert, r->routing, NULL);
-		if (!planner_is_woken(&h->recipients[i]) || !option->is_set)
+		int64_t wait_ms = waking_after_ms(r->alert, r->routing, NULL);
+		if (!planner_is_woken(&h->recipients[i]))
 			continue;
-		struct episode e =
-			episode_begin(r->alert, option->after_ms, h->recipients[i].wakes_wall_ms);
+		struct episode e = episode_begin(r->alert, wait_ms, h->recipients[i].wakes_wall_ms);
 		if (flaps)
-			e.calm_ms = option->after_ms;
+			e.calm_ms = wait_ms;
 		return e;
 	}
 	return (struct episode){0};

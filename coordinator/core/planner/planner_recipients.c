@@ -176,17 +176,15 @@ static int64_t resumed_wait_end(const struct planner_pass *r, const struct wakin
 {
 	const struct planner_recipient *recipient =
 		r->marks[path->channel - r->routing->targets].recipient;
-	const struct planner_wake *wake =
-		waking_effective_wake_after(r->alert, r->routing, path->route);
 
-	if (!wake->is_set || r->history->resumed_wall_ms == 0)
+	if (r->history->resumed_wall_ms == 0)
 		return 0;
 	if (recipient && !recipient->unwoken)
 		return 0;
 	if (!outage_displaces(&r->alert->outage, r->alert->kind) &&
 		!waking_requires_outage(r->alert, path))
 		return 0;
-	return r->history->resumed_wall_ms + wake->after_ms;
+	return r->history->resumed_wall_ms + waking_after_ms(r->alert, r->routing, path->route);
 }
 
 static bool has_its_page(const struct planner_pass *r, const struct planner_target *channel)
@@ -269,8 +267,7 @@ static struct step_visit schedule_page(
 	if ((!path.has_woken || visit.clock->ahead_ms == 0) &&
 		awaits_recheck(r, channel, &visit, earliest_wall_ms))
 		earliest_wall_ms = r->now_wall_ms + WAKING_RECHECK_MS;
-	if (!has_woken && waking_effective_wake_after(r->alert, r->routing, visit.route)->is_set &&
-		earliest_wall_ms < clocks_now_wall_ms(r))
+	if (!has_woken && earliest_wall_ms < clocks_now_wall_ms(r))
 		earliest_wall_ms = clocks_now_wall_ms(r);
 	visit.at_wall_ms += visit.late_ms;
 	if (visit.at_wall_ms < earliest_wall_ms)
@@ -320,12 +317,10 @@ static void plan_page(
 		return;
 	if (recipient->address == ADDRESS_CHANGED)
 		recipient->address = recipient->target->address;
-	const struct planner_wake *option =
-		waking_effective_wake_after(r->alert, r->routing, visit->route);
-	if (option->is_set)
-		recipient->invites = true;
-	if (option->is_set && !r->history->episode.is_open && episode_applies(r->alert))
-		r->history->episode = episode_begin(r->alert, option->after_ms, r->now_wall_ms);
+	recipient->invites = true;
+	if (!r->routing->wakes_at_once && !r->history->episode.is_open && episode_applies(r->alert))
+		r->history->episode = episode_begin(r->alert,
+			waking_after_ms(r->alert, r->routing, visit->route), r->now_wall_ms);
 	if (recipient->unwoken)
 		recipient->joined = visit->joins;
 	recipient->unwoken = false;

@@ -239,9 +239,6 @@ static int64_t visit_subsets(
 		r->result.wakes_somebody = true;
 	if (undelayed.can_wake || p.can_wake)
 		clock->can_wake = true;
-	/*
-	 * Record the first page even without wake_after, which may be set while the alert is open.
-	 */
 	if (!clock->has_woken && (undelayed.has_woken || p.has_woken)) {
 		clock->has_woken = true;
 		clock->late_ms = p.has_woken ? p.late_ms : undelayed.late_ms;

@@ -19,19 +19,18 @@ void planner_update_critical_phase(struct planner_pass *r)
 }
 
 /* The wake_after that would begin the episode: the shortest of a paging route, or the default. */
-static const struct planner_wake *first_wake_after(const struct planner_pass *r)
+static int64_t first_wait_ms(const struct planner_pass *r)
 {
 	const struct planner_history *h = r->history;
-	const struct planner_wake *first = NULL;
+	int64_t first_ms = INT64_MAX;
 
 	for (size_t i = 0; i < h->n_clocks; i++) {
-		const struct planner_wake *wake = waking_effective_wake_after(
+		int64_t wait_ms = waking_after_ms(
 			r->alert, r->routing, planner_find_route(r->routing, h->clocks[i].route));
-		if (h->clocks[i].can_wake && wake->is_set &&
-			(!first || wake->after_ms < first->after_ms))
-			first = wake;
+		if (h->clocks[i].can_wake && wait_ms < first_ms)
+			first_ms = wait_ms;
 	}
-	return first ? first : waking_effective_wake_after(r->alert, r->routing, NULL);
+	return first_ms != INT64_MAX ? first_ms : waking_after_ms(r->alert, r->routing, NULL);
 }
 
 void planner_begin_critical_phase(struct planner_pass *r)
@@ -43,11 +42,8 @@ void planner_begin_critical_phase(struct planner_pass *r)
 
 	if (h->critical.is_open || !is_needed || !waking_is_threshold_alert(r->alert))
 		return;
-	const struct planner_wake *wake = first_wake_after(r);
-	if (!wake->is_set)
-		return;
 	h->critical.is_open = true;
-	h->critical.calm_ms = 2 * wake->after_ms;
+	h->critical.calm_ms = 2 * first_wait_ms(r);
 	if (!is_beyond_critical(r->alert))
 		next_at(r, r->now_wall_ms + 1); /* the next run starts the hold-down time */
 }

@@ -33,12 +33,12 @@ unsigned waking_severities(const struct planner_alert *alert)
 	       (alert->blind ? 1U << SEVERITY_CRITICAL : 0);
 }
 
-const struct planner_wake *waking_effective_wake_after(const struct planner_alert *alert,
-	const struct planner_routing *routing, const struct planner_route *route)
+int64_t waking_after_ms(const struct planner_alert *alert, const struct planner_routing *routing,
+	const struct planner_route *route)
 {
 	if (alert->wake.is_set)
-		return &alert->wake;
-	return route && route->wake.is_set ? &route->wake : &routing->wake;
+		return alert->wake.after_ms;
+	return route && route->wake.is_set ? route->wake.after_ms : routing->wake_after_ms;
 }
 
 bool waking_selects_legacy_reason(
@@ -183,31 +183,28 @@ bool waking_awaits_recheck(const struct planner_alert *alert, int64_t wall_ms)
  */
 int64_t waking_retry_wall_ms(const struct planner_alert *alert, const struct waking_path *path)
 {
-	const struct planner_wake *option =
-		waking_effective_wake_after(alert, path->routing, path->route);
+	int64_t after_ms = waking_after_ms(alert, path->routing, path->route);
 
 	/* A channel without a name is a placeholder, and has no index in the targets. */
-	if (!alert->failed_wall_ms || !path->channel->name || !option->is_set)
+	if (!alert->failed_wall_ms || !path->channel->name)
 		return 0;
 	if (path->route && !path->has_woken && !path->has_joined)
 		return 0;
 	int64_t failed_wall_ms = alert->failed_wall_ms[path->channel - path->routing->targets];
-	return failed_wall_ms != 0 ? failed_wall_ms + max_i64(option->after_ms, RECONNECT_WAIT_MS)
-				   : 0;
+	return failed_wall_ms != 0 ? failed_wall_ms + max_i64(after_ms, RECONNECT_WAIT_MS) : 0;
 }
 
 int64_t waking_earliest_wall_ms(const struct planner_alert *alert, const struct waking_path *path)
 {
-	const struct planner_wake *option =
-		waking_effective_wake_after(alert, path->routing, path->route);
+	int64_t after_ms = waking_after_ms(alert, path->routing, path->route);
 
 	if (alert->informs_only)
 		return WAKING_NEVER;
-	if (!option->is_set)
+	if (path->routing->wakes_at_once)
 		return 0;
-	int64_t wall_ms = page_due_wall_ms(alert, path, option->after_ms);
+	int64_t wall_ms = page_due_wall_ms(alert, path, after_ms);
 	if (wall_ms == WAKING_NEVER && path->informs_nobody &&
 		!(path->episode && path->episode->woken_wall_ms != 0))
-		wall_ms = alert->opened_wall_ms + max_i64(option->after_ms, UNINFORMED_WAKE_MS);
+		wall_ms = alert->opened_wall_ms + max_i64(after_ms, UNINFORMED_WAKE_MS);
 	return max_i64(wall_ms, waking_retry_wall_ms(alert, path));
 }

@@ -50,8 +50,8 @@ struct waking_path {
 };
 
 /* The value of wake_after that applies to ALERT on ROUTE, which may be NULL. */
-const struct planner_wake *waking_effective_wake_after(const struct planner_alert *alert,
-	const struct planner_routing *routing, const struct planner_route *route);
+int64_t waking_after_ms(const struct planner_alert *alert, const struct planner_routing *routing,
+	const struct planner_route *route);
 /* The earliest wall time at which ALERT may page through PATH; 0: at once; or WAKING_NEVER. */
 int64_t waking_earliest_wall_ms(const struct planner_alert *alert, const struct waking_path *path);
 /*

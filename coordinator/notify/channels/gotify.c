@@ -7,7 +7,6 @@
 
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
-#include "coordinator/notify/channels/urgency.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
@@ -43,10 +42,7 @@ static const struct schema options_schema = {.name = "gotify",
 static char *make_body(const struct notification *notification)
 {
 	/* The Android app is silent up to 3, and interrupts from 8. */
-	static const int priorities[] = {[URGENCY_OVER] = 2,
-		[URGENCY_WARNING] = 5,
-		[URGENCY_NOTICE] = 5,
-		[URGENCY_CRITICAL] = 8};
+	int priority = notification_is_loud(notification) ? 8 : 2;
 	const char *click = notification->ack_url ? notification->ack_url : notification->url;
 	char *title = chat_title(notification, &chat_plain),
 	     *text = chat_text(notification, &chat_plain);
@@ -54,7 +50,7 @@ static char *make_body(const struct notification *notification)
 		"text/plain", "client::notification",
 		click ? json_pack("{s:{s:s}}", "click", "url", click) : NULL);
 	json_t *message = json_pack("{s:s, s:s, s:i, s:o}", "title", title, "message", text,
-		"priority", priorities[urgency_of(notification)], "extras", extras);
+		"priority", priority, "extras", extras);
 	char *body = dump_json(message, JSON_COMPACT);
 	ensure(body);
 	json_decref(message);

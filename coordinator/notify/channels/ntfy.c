@@ -9,7 +9,6 @@
 #include "coordinator/notify/channels/channel_secret.h"
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
-#include "coordinator/notify/channels/urgency.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
@@ -117,17 +116,13 @@ static void classify_ntfy(const struct post_response *response, struct delivery_
 /* The link that acknowledges is a button, and is not repeated in the text. */
 static char *make_body(const char *topic, const struct notification *notification)
 {
-	static const int priorities[] = {[URGENCY_OVER] = 2,
-		[URGENCY_WARNING] = 3,
-		[URGENCY_NOTICE] = 3,
-		[URGENCY_CRITICAL] = 5};
+	int priority = notification_is_loud(notification) ? 5 : 2;
 	struct notification without_button = *notification;
 	without_button.ack_url = NULL;
 	char *title = chat_title(notification, &chat_ntfy),
 	     *text = chat_text(&without_button, &chat_ntfy);
 	json_t *message = json_pack("{s:s, s:s, s:s, s:i, s:s*}", "topic", topic, "title", title,
-		"message", text, "priority", priorities[urgency_of(notification)], "click",
-		notification->url);
+		"message", text, "priority", priority, "click", notification->url);
 	if (notification->ack_url)
 		json_object_set_new(message, "actions",
 			json_pack("[{s:s, s:s, s:s}]", "action", "view", "label",

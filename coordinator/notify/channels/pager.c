@@ -28,7 +28,7 @@ static const struct field option_fields[] = {
 		.check = post_check_url,
 		.doc = "Where events are sent. Accounts in Europe: https://events.eu.pagerduty.com/v2/enqueue."},
 	{.name = "incidents", .type = FIELD_ENUM, .offset = PAGER(incidents), .names = paging_incidents_names, .fallback = "\"per_alert\"",
-		.doc = "per_alert: each alert has its own incident. per_cause: the outages of one host or parent that wake together share one; this needs wake_after."},
+		.doc = "per_alert: each alert has its own incident. per_cause: the outages of one host or parent that wake together share one."},
 	NOTIFICATION_STYLE_FIELDS(PAGER(style)),
 };
 

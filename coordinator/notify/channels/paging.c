@@ -33,7 +33,7 @@ bool paging_hears(const void *options UNUSED, const struct alert_event *message)
 /*
  * A trigger after a resolve opens a new incident, so only messages
  * whose incident will be resolved may trigger: a comment on an acknowledged or closed alert does
- * not. Somebody may have resolved the incident in the tool, so with wake_after exactly those
+ * not. Somebody may have resolved the incident in the tool, so exactly those
  * messages trigger that may wake. That includes a reminder, which an open incident ignores.
  */
 enum page_action paging_action(const struct notification *n)
@@ -50,11 +50,8 @@ enum page_action paging_action(const struct notification *n)
 		return json_is_true(json_object_get(event->data, "ended")) ? PAGE_RESOLVE
 									   : PAGE_TRIGGER;
 	if ((event->type == EVENT_CHANGED || event->type == EVENT_REMINDER) &&
-		event->alert.state == ALERT_OPEN &&
-		json_is_true(json_object_get(n->message, URGENCY_PLANNED_MEMBER)))
+		event->alert.state == ALERT_OPEN)
 		return effect == EFFECT_WAKES ? PAGE_TRIGGER : PAGE_NONE;
-	if (event->type == EVENT_CHANGED && event->alert.state == ALERT_OPEN)
-		return PAGE_TRIGGER; /* for the incident that is open already */
 	if (effect == EFFECT_WAKES &&
 		(event->type == EVENT_OPENED || event->type == EVENT_DEGRADED))
 		return PAGE_TRIGGER;

@@ -2,7 +2,6 @@
 #include "coordinator/notify/channels/pushover.h"
 
 #include "coordinator/notify/channels/chat_text.h"
-#include "coordinator/notify/channels/urgency.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 #include "quorate/sentence.h"
@@ -49,19 +48,17 @@ static bool overrides_silence(const json_t *own, const struct notification *n)
 
 json_t *pushover_message(const struct notification *n, json_t *own)
 {
-	/* -1 makes no sound, and 1 also sounds during the user's quiet hours. */
-	static const int priorities[] = {[URGENCY_OVER] = -1, [URGENCY_CRITICAL] = 1};
 	static const struct chat_markup of_title = {.max_chars = TITLE_MAX_CHARS};
-	enum urgency urgency = urgency_of(n);
+	bool is_loud = notification_is_loud(n);
 	char *title = chat_escape(n, &of_title, n->subject, CHAT_VALUE),
 	     *text = make_text(n, number_in(own, "html") == 1);
 	json_t *out = json_pack("{s:s, s:s, s:s*, s:s*}", "title", title, "message", text, "url",
 		n->ack_url ? n->ack_url : n->url, "url_title",
 		n->ack_url && !json_object_get(own, "url") ? n->ack_label : NULL);
 	json_object_update(out, own);
-	if (!json_object_get(own, "priority") ||
-		(urgency == URGENCY_OVER && !overrides_silence(own, n)))
-		json_object_set_new(out, "priority", json_integer(priorities[urgency]));
+	/* -1 makes no sound, and 1 also sounds during the user's quiet hours. */
+	if (!json_object_get(own, "priority") || (!is_loud && !overrides_silence(own, n)))
+		json_object_set_new(out, "priority", json_integer(is_loud ? 1 : -1));
 	free(text);
 	free(title);
 	return out;

@@ -7,7 +7,6 @@
 
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
-#include "coordinator/notify/channels/urgency.h"
 #include "proto/base/dump.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -196,7 +195,7 @@ static json_t *make_message(
 	char *text = chat_text(notification, &chat_telegram);
 	json_t *message = json_pack("{s:s, s:s, s:{s:b}, s:b}", "chat_id", o->to, "text", text,
 		"link_preview_options", "is_disabled", 1, "disable_notification",
-		urgency_of(notification) < URGENCY_NOTICE);
+		!notification_is_loud(notification));
 	if (o->topic > 0)
 		json_object_set_new(message, "message_thread_id", json_integer(o->topic));
 	free(text);

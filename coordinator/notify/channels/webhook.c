@@ -91,7 +91,7 @@ static const struct field option_fields[] = {
 		.doc = "For the format pager: the tool's names for the actions. If omitted, they are trigger, acknowledge and resolve."},
 	{.name = "incidents", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, incidents), .names = paging_incidents_names,
 		.doc = "For the format pager. per_alert, the default: each alert has its own incident. per_cause: the outages of one host or parent "
-			"that wake together share one; this needs wake_after."},
+			"that wake together share one."},
 	{.name = "language", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, language), .names = notification_languages,
 		.doc = "For the format pager: the language of the messages. The default is that of the channel's organization, or else en."},
 	{.name = "audience", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, audience), .names = notification_audiences,

@@ -53,7 +53,7 @@ struct digest_item {
 	const char *body; /* the text of the newest message */
 	bool wakes;       /* the recipient is woken for it */
 	int64_t number;   /* items of the same weight are listed in this order */
-	/* With wake_after, an outage that wakes counts as down whatever its kind. */
+	/* An outage that wakes counts as down whatever its kind. */
 	bool wakes_as_outage;
 };
 

@@ -55,14 +55,14 @@ static void check_long_interval_monitors(const struct watched_monitor *wd)
 	 * The time from the start of this outage to its page. Recent brief outages make it shorter
 	 * than wake_after.
 	 */
-	int64_t left_ms = outage_clock_full_at(outage_clock_read(w), w->wake.after_ms) - since_ms;
+	int64_t left_ms = outage_clock_full_at(outage_clock_read(w), w->wake_after_ms) - since_ms;
 	int bursts = 0;
 
 	for (const struct cause_member *m = wd->host.next;
 		m && m != &wd->host && bursts < BURSTS_MAX; m = m->next) {
 		struct watched_monitor *other = m->owner;
 		bool detects_in_time =
-			other->w->rule.interval_ms <= min_i64(left_ms, w->wake.after_ms) / 2;
+			other->w->rule.interval_ms <= min_i64(left_ms, w->wake_after_ms) / 2;
 		if (other->maintained || other->is_failing || detects_in_time)
 			continue;
 		if (!watch_owes_look(other->w, since_ms - REPEAT_MIN_MS) ||
@@ -80,10 +80,10 @@ void hosts_update(struct watched_monitor *wd)
 	bool was_failing = wd->is_failing;
 	bool is_down_or_undetermined = w->down || w->undetermined_since_ms != 0;
 
-	wd->is_failing = is_down_or_undetermined && w->wake.is_set && !watch_is_blocked(w) &&
+	wd->is_failing = is_down_or_undetermined && !watch_is_blocked(w) &&
 			 outage_clock_read(w).failing_at_ms != 0;
 	wd->v->n_failing += wd->is_failing - was_failing;
-	if (wd->is_failing && !was_failing && w->wake.after_ms > 0 &&
+	if (wd->is_failing && !was_failing && w->wake_after_ms > 0 &&
 		wd->v->n_failing <= FAILING_MAX)
 		check_long_interval_monitors(wd);
 }

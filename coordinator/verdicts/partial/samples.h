@@ -3,7 +3,7 @@
  * Limits the load of samples, the extra checks that measure a partial outage. Their budgets are
  * separate from those of confirmations. A few samples each from many monitors would show nothing,
  * so a monitor gets all of its samples or none: it needs one of the *permits* of its target
- * address.  A partial outage leads to a page in these steps, provided that wake_after is set:  1.
+ * address.  A partial outage leads to a page in these steps:  1.
  * Results alternate between failure and success, so core/partial/sampling.h orders samples.
  * carry_out.c sends those that samples_try_charge() allows, and intake.c passes their results to
  * the watch. 2. core/partial/partial.h opens a `failures` alert, which only informs. It makes the

@@ -48,8 +48,7 @@ static int64_t undetermined_critical_at(const struct watch *w)
 
 	if (w->slot[ALERT_UNDETERMINED].severity == SEVERITY_CRITICAL || after_ms == WATCH_NEVER_MS)
 		return INT64_MAX;
-	int64_t at_ms = outage_clock_full_at(
-		outage_clock_read(w), w->wake.is_set ? min_i64(wait_ms, after_ms) : after_ms);
+	int64_t at_ms = outage_clock_full_at(outage_clock_read(w), min_i64(wait_ms, after_ms));
 	return after_ms > watch_undetermined_after_ms(w->rule.interval_ms, -1)
 		       ? max_i64(at_ms, w->undetermined_since_ms + after_ms)
 		       : at_ms;

@@ -112,9 +112,8 @@ static void explain_flapping_wait(
 	evidence_flapping(wd, now_ms, words, sizeof(words));
 	reason->until_ms = wd->w->flap_from_ms + watch_hold_down_ms(&wd->w->rule);
 	reason->words = mem_printf(
-		"%s: one flapping alert covers them, until the state has been stable for %s%s",
-		words, duration_format(watch_hold_down_ms(&wd->w->rule), stable),
-		wd->w->wake.is_set ? "; it reports each outage that lasts for wake_after" : "");
+		"%s: one flapping alert covers them, until the state has been stable for %s; it reports each outage that lasts for wake_after",
+		words, duration_format(watch_hold_down_ms(&wd->w->rule), stable));
 }
 
 static void explain_damping(struct watched_monitor *wd, int64_t now_ms, struct wait_reason *reason)
@@ -343,13 +342,12 @@ static void explain_undetermined_wait(
 	reason->until_ms = w->undetermined_since_ms + w->rule.undetermined_after_ms;
 	if (reason->until_ms > now_ms)
 		reason->words = mem_printf(
-			"it has %s for %s: an alert opens if that persists, in %s%s",
+			"it has %s for %s: an alert opens if that persists, in %s at the latest",
 			w->state == STATE_UP || w->state == STATE_DEGRADED
 				? "had too few votes to confirm an outage"
 				: "been undetermined",
 			wait_text(now_ms - w->undetermined_since_ms, (char[WAIT_TEXT_SIZE]){0}),
-			wait_text(reason->until_ms - now_ms, left),
-			w->wake.is_set ? " at the latest" : "");
+			wait_text(reason->until_ms - now_ms, left));
 }
 
 static void explain_covered_by_probe_alerts(

@@ -45,8 +45,10 @@ bool needs_is_routed(const struct court *c, int monitor)
 /* Whether the time of the first step has come. The route of the pager names the kind regional. */
 static bool has_begun(const struct court *c, const struct trouble *t, enum way way, int slack_s)
 {
-	if (!needs_wakes(way) || !c->world.with[WITH_WAKE_AFTER])
-		return t->down || way == WAY_PAGER || t->delay_s + slack_s >= REGIONAL_DELAY_S;
+	if (!c->world.with[WITH_WAKE_AFTER] && needs_wakes(way))
+		return t->down || way == WAY_PAGER;
+	if (!needs_wakes(way))
+		return t->down || t->delay_s + slack_s >= REGIONAL_DELAY_S;
 	if (!t->down)
 		return way == WAY_PAGER && (slack_s > 0 || c->now_s >= t->started_s + WAKE_AFTER_S);
 	if (slack_s > 0 && (t->resumes || (t->may_join && way != WAY_PAGER)))
@@ -113,8 +115,7 @@ static void follow_earlier_alert(
 {
 	t->over_s = before->over_s;
 	t->resumes = c->now_s < before->over_s;
-	if (c->world.with[WITH_WAKE_AFTER])
-		t->calm_s = WAKE_AFTER_S;
+	t->calm_s = WAKE_AFTER_S;
 	if (!t->resumes)
 		return;
 	t->was_acknowledged = before->acknowledged || before->was_acknowledged;

@@ -13,9 +13,6 @@
     fail_msg: The state of this coordinator is in PostgreSQL, and would be missing without it. Set quorate_coordinator_store again
     quiet: true
 
-- name: Choose wake_after
-  ansible.builtin.import_tasks: wake_after.yml
-
 - name: Let another coordinator take over before a restart
   when: quorate_coordinator_cluster_address | length > 0 and not ansible_check_mode
   block:

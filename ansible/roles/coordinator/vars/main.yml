@@ -18,10 +18,10 @@ quorate_coordinator_doors: >-
   {%- set _ = doors.append(('[' ~ host ~ ']' if ':' in host else host) ~ ':' ~ quorate_coordinator_port) -%}
   {%- endfor -%}
   {{ doors }}
-# The installed value stays until it is discarded. tasks/wake_after.yml chooses the first one.
+# The installed value stays until it is discarded, because the previous release has no default.
 quorate_coordinator_kept_wake_after: >-
   {{ '' if 'wake_after' in [quorate_coordinator_discard] | flatten | join(',') | split(',') | map('trim') | list
-     else quorate_coordinator_installed_config.wake_after | default(quorate_coordinator_first_wake_after | default('')) }}
+     else quorate_coordinator_installed_config.wake_after | default('') }}
 quorate_coordinator_config: >-
   {{ {'door': {'listen': quorate_coordinator_listen, 'addresses': quorate_coordinator_addresses | quorate.quorate.as_list}, 'url': quorate_coordinator_url}
      | combine({'door': {'former_ports': quorate_coordinator_former_ports | quorate.quorate.as_list}}

@@ -16,7 +16,7 @@ export const CHANNEL_TYPES = {
     keys: {
       webhook: { label: 'URL' },
       incidents: {
-        help: 'アラートごとに作成するか（デフォルト）、同じホストや親モニターの障害を1件にまとめるかを選びます。まとめるには wake_after が必要です。',
+        help: 'アラートごとに作成するか（デフォルト）、同じホストや親モニターの障害を1件にまとめるかを選びます。',
       },
       actions: {
         label: ['Action names', 'アクション名'],
@@ -129,7 +129,7 @@ export const CHANNEL_TYPES = {
       },
       incidents: {
         label: ['Incidents', 'インシデント'],
-        help: 'アラートごとに作成するか、同じホストや親モニターの障害を1件にまとめるかを選びます。まとめるには wake_after が必要です。',
+        help: 'アラートごとに作成するか、同じホストや親モニターの障害を1件にまとめるかを選びます。',
       },
       events_url: {
         label: ['Events URL', 'イベントの URL'],

@@ -64,7 +64,9 @@ const MAINTENANCE = {
       ),
   },
   below: ({ organization, every, at, zone, from, for: length }) =>
-    !from && <NextRun of={{ organization: timeZoneOf(organization ?? '') ? organization : ownOrganization.value, every, at, zone, for: length }} />,
+    !from && (
+      <NextRun of={{ organization: timeZoneOf(organization ?? '') ? organization : ownOrganization.value, every, at, zone, for: length }} />
+    ),
   heads: ['quiet_why', 'from', 'until', 'plan_repeat', 'monitors'],
   row: (m) => [
     m.reason ?? t('plan_no_reason'),
