@@ -386,7 +386,7 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/receivers/{organization}", "getReceivers", ROLE_VIEWER, handle_receivers_get, .by_organization = true,
 		.gives = "receivers", .summary = "The people, channels, groups, routes and rotas of one organization."},
 	{"PUT", API_V1 "/receivers/{organization}", "setReceivers", ROLE_EDITOR, handle_receivers_put, .by_organization = true,
-		.query = "dry_run", .takes = "receivers", .body_max_bytes = BODY_LARGE_BYTES, .body_optional = true,
+		.query = "dry_run defaults", .takes = "receivers", .body_max_bytes = BODY_LARGE_BYTES, .body_optional = true,
 		.gives = "receivers", .statuses = "412 422 503",
 		.summary = "Replaces the people, channels, groups, routes and rotas of an organization, all or nothing."},
 	{"GET", API_V1 "/receivers/{organization}/status", "getReceiversStatus", ROLE_VIEWER, handle_receivers_status,

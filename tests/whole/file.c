@@ -118,8 +118,9 @@ static json_t *channel(const struct world *w, int c)
 		json_object_update_new(out, json_pack("{s:s, s:s}", "digest", "0s", "text",
 						    "Subject: {{subject}}\n{{text}}"));
 	if (c == TO_PAGER)
-		json_object_update_new(out, json_pack("{s:[s], s:s}", "kinds", "down", "events_url",
-						    RECIPIENTS_URL "pager"));
+		json_object_update_new(
+			out, json_pack("{s:[s], s:s, s:s}", "kinds", "down", "incidents",
+				     "per_alert", "events_url", RECIPIENTS_URL "pager"));
 	return out;
 }
 

@@ -27,8 +27,8 @@ static const struct field option_fields[] = {
 	{.name = "events_url", .type = FIELD_STRING, .offset = PAGER(url), .flags = CHANNEL_RECEIVER_URL, .fallback = "\"" EVENTS_URL "\"", .max = URL_MAX_BYTES,
 		.check = post_check_url,
 		.doc = "Where events are sent. Accounts in Europe: https://events.eu.pagerduty.com/v2/enqueue."},
-	{.name = "incidents", .type = FIELD_ENUM, .offset = PAGER(incidents), .names = paging_incidents_names, .fallback = "\"per_alert\"",
-		.doc = "per_alert: each alert has its own incident. per_cause: the outages of one host or parent that wake together share one."},
+	{.name = "incidents", .type = FIELD_ENUM, .offset = PAGER(incidents), .names = paging_incidents_names, .input_fallback = "\"per_cause\"",
+		.doc = "per_cause: the outages of one host or parent that wake together share an incident. per_alert: each alert has its own."},
 	NOTIFICATION_STYLE_FIELDS(PAGER(style)),
 };
 
@@ -139,7 +139,7 @@ static struct delivery *pager_start(
 
 static bool shares_incidents(const void *options)
 {
-	return ((const struct pager_options *)options)->incidents == INCIDENTS_PER_CAUSE;
+	return ((const struct pager_options *)options)->incidents != INCIDENTS_PER_ALERT;
 }
 
 const struct channel_type pagerduty_channel = {

@@ -90,8 +90,8 @@ static const struct field option_fields[] = {
 	{.name = "actions", .type = FIELD_OBJECT, .offset = offsetof(struct webhook_options, actions), .sub = &webhook_actions_schema,
 		.doc = "For the format pager: the tool's names for the actions. If omitted, they are trigger, acknowledge and resolve."},
 	{.name = "incidents", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, incidents), .names = paging_incidents_names,
-		.doc = "For the format pager. per_alert, the default: each alert has its own incident. per_cause: the outages of one host or parent "
-			"that wake together share one."},
+		.doc = "For the format pager. per_cause, the default: the outages of one host or parent that wake together share an incident. "
+			"per_alert: each alert has its own."},
 	{.name = "language", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, language), .names = notification_languages,
 		.doc = "For the format pager: the language of the messages. The default is that of the channel's organization, or else en."},
 	{.name = "audience", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, audience), .names = notification_audiences,
@@ -281,7 +281,9 @@ static struct delivery *page_start(
 
 static bool shares_incidents(const void *options)
 {
-	return ((const struct webhook_options *)options)->incidents == INCIDENTS_PER_CAUSE;
+	const struct webhook_options *o = options;
+
+	return o->format == FORMAT_PAGER && o->incidents != INCIDENTS_PER_ALERT;
 }
 
 /* ---- the types */

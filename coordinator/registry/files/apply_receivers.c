@@ -188,7 +188,7 @@ static void merge_stored(struct merge *m, const struct receivers_list *list, jso
 	free(key);
 }
 
-/* Whether two items differ at most in their names. */
+/* Whether two items differ at most in their names, and in `incidents`, which is filled in later. */
 static bool has_same_settings(const json_t *a, const json_t *b)
 {
 	json_t *copy[] = {json_copy((json_t *)(uintptr_t)a), json_copy((json_t *)(uintptr_t)b)};
@@ -196,6 +196,7 @@ static bool has_same_settings(const json_t *a, const json_t *b)
 	for (size_t i = 0; i < ARRAY_LEN(copy); i++) {
 		json_object_del(copy[i], "name");
 		json_object_del(copy[i], "formerly");
+		json_object_del(copy[i], "incidents");
 	}
 	bool same = json_equal(copy[0], copy[1]);
 	json_decref(copy[0]);

@@ -4,6 +4,7 @@
 #include "coordinator/calendar/period.h"
 #include "coordinator/registry/access/secret_urls.h"
 #include "coordinator/registry/receivers/customer_guard.h"
+#include "coordinator/registry/receivers/pager_defaults.h"
 #include "coordinator/registry/receivers/receivers_language.h"
 #include "coordinator/registry/receivers/receivers_people.h"
 #include "coordinator/calendar/recurrence.h"
@@ -241,6 +242,7 @@ static void migrate(void *object)
 	struct rota *rotas = rc->rotas.item;
 	if (!rc->channels)
 		rc->channels = json_array();
+	pager_defaults_complete_stored(rc->channels);
 	if (rc->format >= FORMAT)
 		return;
 	for (size_t i = 0; i < rc->routes.n; i++)
@@ -430,6 +432,7 @@ int receivers_decode(
 	if (!out->channels)
 		out->channels = json_array();
 	out->format = FORMAT;
+	pager_defaults_fill_in(out->channels, old ? old->channels : NULL);
 	rotas_carry_over(out, in, old, clock_wall_ms());
 	receivers_carry_languages(out, old);
 	return 0;

@@ -22,7 +22,7 @@ static const char objects[] =
 	"   'from': '+15555550199', 'callback_url': '" DOOR_URL "', 'api_url': '" RECIPIENTS_URL "twilio'}],"
 	" 'people': [" PERSON("yuki", "0") ", " PERSON("ken", "1") "],"
 	" 'channels': [{'name': 'chat', 'slack': {'secret': 'chat'}},"
-	"  {'name': 'pager', 'pagerduty': {'secret': 'pager'}, 'events_url': '" RECIPIENTS_URL "pager'}],"
+	"  {'name': 'pager', 'pagerduty': {'secret': 'pager'}, 'incidents': 'per_alert', 'events_url': '" RECIPIENTS_URL "pager'}],"
 	" 'rotas': [" ROTA("oncall", "'yuki', 'ken'") ", " ROTA("backup", "'ken', 'yuki'") "]}";
 // clang-format on
 

@@ -58,7 +58,7 @@ json_t *guarantees_file(const struct world *w)
 	json_object_update_new(
 		pager, json_pack("{s:s, s:o*, s:s*}", "events_url", RECIPIENTS_URL "pager", "kinds",
 			       list_if(w->with[WITH_ONLY_DOWN], "down"), "incidents",
-			       w->with[WITH_PER_CAUSE] ? "per_cause" : NULL));
+			       w->with[WITH_PER_CAUSE] ? "per_cause" : "per_alert"));
 	return json_pack("{s:o, s:[o, o, o*], s:o}", "monitors", monitors, "channels",
 		channel(TO_CHAT, "slack"), pager,
 		w->with[WITH_PUSH] ? channel(TO_BOSS, "ntfy") : NULL, "routes", routes(w));

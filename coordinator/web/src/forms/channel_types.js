@@ -6,7 +6,7 @@
  * @typedef {string | [string, string]} Text
  * HELP is the Japanese for the key's description. UNUSED lists the common keys that have no effect on the type.
  * INITIAL has the values with which a new channel differs from the defaults.
- * @typedef {{ name: Text, keys: Record<string, { label?: Text, help?: string }>, unused?: string[], initial?: Record<string, string> }} ChannelType
+ * @typedef {{ name: Text, keys: Record<string, { label?: Text, help?: string }>, unused?: string[] }} ChannelType
  */
 
 /** @type {Record<string, ChannelType>} */
@@ -16,7 +16,7 @@ export const CHANNEL_TYPES = {
     keys: {
       webhook: { label: 'URL' },
       incidents: {
-        help: 'アラートごとに作成するか（デフォルト）、同じホストや親モニターの障害を1件にまとめるかを選びます。',
+        help: '同じホストや親モニターの障害を1件にまとめるか（デフォルト）、アラートごとに作成するかを選びます。',
       },
       actions: {
         label: ['Action names', 'アクション名'],
@@ -121,7 +121,6 @@ export const CHANNEL_TYPES = {
   },
   pagerduty: {
     name: 'PagerDuty',
-    initial: { incidents: 'per_cause' },
     keys: {
       pagerduty: {
         label: ['Integration key', 'インテグレーションキー'],
@@ -185,7 +184,7 @@ export const CHANNEL_TYPES = {
 
 /** The form offers these webhooks like types. */
 export const PUSHOVER = { webhook: 'https://api.pushover.net/1/messages.json', format: 'pushover' };
-export const PAGER = { webhook: '', format: 'pager', incidents: 'per_cause' };
+export const PAGER = { webhook: '', format: 'pager' };
 
 const keys = Object.entries(CHANNEL_TYPES).flatMap(([type, row]) => Object.entries(row.keys).map(([key, x]) => ({ type, key, ...x })));
 

@@ -6,7 +6,7 @@ import { Problem } from './form.jsx';
 import { lang, t } from '../i18n.js';
 import { labelOf, lookUp } from '../labels.js';
 import { ownOrganization, severalOrganizations, timeZoneOf } from '../organizations.js';
-import { CHANNEL_TYPES, PAGER, PUSHOVER } from './channel_types.js';
+import { PAGER, PUSHOVER } from './channel_types.js';
 import { Control, Group, Pairs } from './controls.jsx';
 import { describe } from './help.js';
 import { NameField } from './name_field.jsx';
@@ -221,7 +221,7 @@ function FormChoice({ node: { schema, value, write } }) {
       required
       schema={{ enum: Object.keys(forms).flatMap((name) => [name, WEBHOOK_AFTER[name]?.format ?? []].flat()) }}
       value={webhookWith(textAt(value, 'format'))?.format ?? form}
-      write={(name) => write({ ...Object.fromEntries(rest), ...(webhookWith(name) ?? { ...CHANNEL_TYPES[name]?.initial, [name]: '' }) })}
+      write={(name) => write({ ...Object.fromEntries(rest), ...(webhookWith(name) ?? { [name]: '' }) })}
     />
   );
 }
