@@ -261,14 +261,16 @@ json_t *history_encode(const struct planner_history *h)
 		json_array_append_new(recipients, stored_recipient(&h->recipients[i]));
 	for (size_t i = 0; i < h->n_clocks; i++)
 		json_array_append_new(clocks, clock_json(&h->clocks[i]));
-	return json_pack("{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o, s:o}",
+	return json_pack(
+		"{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o, s:o}",
 		"state", alert_state_names[h->state], "run_wall_ms", (json_int_t)h->run_wall_ms,
 		"stopped_wall_ms", (json_int_t)h->stopped_wall_ms, "reminded_wall_ms",
 		(json_int_t)h->reminded_wall_ms, "quiet_wall_ms",
 		h->quiet_wall_ms ? json_integer(h->quiet_wall_ms) : NULL, "acknowledged",
 		cover_json(&h->acknowledged), "followed", cover_json(&h->followed), "withheld",
 		h->withheld ? json_true() : NULL, "withheld_lapse",
-		h->withheld_lapse ? json_true() : NULL, "episode", episode_json(&h->episode),
+		h->withheld_lapse ? json_true() : NULL, "withheld_own_side",
+		h->withheld_own_side ? json_true() : NULL, "episode", episode_json(&h->episode),
 		"critical_phase", critical_phase_json(&h->critical), "recipients", recipients,
 		"clocks", clocks);
 }
@@ -357,6 +359,7 @@ struct planner_history *history_decode(const json_t *stored)
 		.critical = decode_critical_phase(json_object_get(stored, "critical_phase")),
 		.withheld = read_flag(stored, "withheld"),
 		.withheld_lapse = read_flag(stored, "withheld_lapse"),
+		.withheld_own_side = read_flag(stored, "withheld_own_side"),
 		.clocks = mem_array(json_array_size(clocks) + 1, sizeof(*h.clocks)),
 		.n_clocks = json_array_size(clocks)};
 	size_t i;

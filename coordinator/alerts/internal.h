@@ -196,6 +196,8 @@ struct subject_state {
 	const struct open_alert *view;
 	int64_t muted_until_wall_ms; /* 0: it is not muted */
 	bool muted_by_customer;
+	/* A mute of the subject, or of the parent that holds it back, stops only the customer. */
+	bool is_own_side_muted;
 	/*
 	 * The parent's outage is acknowledged only by the customer, and is not otherwise
 	 * suppressed.

@@ -102,11 +102,12 @@ static struct subject_state state_without_parent(
 	const struct mute *mute = entry ? registry_mute_of(a->registry, &entry->m, wall_ms) : NULL;
 	struct subject_state s = {.monitor = entry ? &entry->m : NULL,
 		.muted_by_customer = mute && mute->by_customer,
+		.is_own_side_muted = mute && mute->own_side,
 		.muted_until_wall_ms = mute ? mute->to_wall_ms : 0};
 
 	if (a->condition)
 		s.condition = a->condition(a->condition_arg, subject);
-	s.condition.outage.muted = mute != NULL;
+	s.condition.outage.muted = mute && !mute->own_side;
 	s.view = outage_is_down(&s.condition.outage) ? find_reporting_alert(a, subject) : NULL;
 	s.condition.outage.acknowledged = s.view && s.view->doc.state != ALERT_OPEN;
 	return s;
@@ -124,6 +125,7 @@ struct subject_state alerts_subject_state(
 		s.customer_handles_parent = parent.view &&
 					    alert_awaits_provider(&parent.view->doc) &&
 					    !outage_is_handled(&parent.condition.outage);
+		s.is_own_side_muted = s.is_own_side_muted || parent.is_own_side_muted;
 		s.view = s.view ? s.view : parent.view;
 	}
 	return s;
@@ -139,7 +141,7 @@ static enum cause classify_cause(const struct subject_state *s)
 		return CAUSE_NONE;
 	if (s->view && s->view->doc.reason.unconfirmed && notification_is_about_job(&s->view->doc))
 		return CAUSE_NONE; /* nor does the excused report of a job */
-	if (outage_is_handled(o))
+	if (outage_is_handled(o) || s->is_own_side_muted)
 		return CAUSE_HANDLED;
 	if (!s->view) /* the alert is about to open, or the outage is about to end */
 		return CAUSE_NONE;

@@ -107,5 +107,7 @@ enum waking_status alerts_predict_pages(
 	if (is_open)
 		list_paged_recipients(a, &alert, &h, out);
 	routing_clear_history(&h);
+	if (subject.is_own_side_muted && json_array_size(out) == 0)
+		return WAKING_MUTED;
 	return is_open ? WAKING_PLANNED : WAKING_ACKNOWLEDGED;
 }

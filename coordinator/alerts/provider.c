@@ -82,7 +82,7 @@ void provider_force_closings(const struct alerts *a, struct open_alert *alert)
  * The message is an EVENT_ACKNOWLEDGED, because EVENT_CHANGED would suggest that the monitor's
  * state has changed.
  */
-void provider_report_mute(struct alerts *a, const struct open_alert *alert)
+void provider_report_mute(struct alerts *a, const struct open_alert *alert, bool by_mute)
 {
 	struct alert_event message = {.type = EVENT_ACKNOWLEDGED,
 		.topic = TOPIC_ALERT,
@@ -91,6 +91,8 @@ void provider_report_mute(struct alerts *a, const struct open_alert *alert)
 	struct strings channels = {0};
 
 	message.alert.muted_by_customer = true;
+	if (!by_mute)
+		message.alert.muted_until_wall_ms = UNSET;
 	message.alert.acknowledged = (struct alert_action){.wall_ms = UNSET};
 	for (size_t i = 0; i < alert->history->n_recipients; i++) {
 		const struct planner_recipient *one = &alert->history->recipients[i];

@@ -24,10 +24,7 @@ struct alert provider_view(const struct alert *doc);
  * regardless of the delays and `recoveries` of its routes.
  */
 void provider_force_closings(const struct alerts *a, struct open_alert *alert);
-/*
- * Informs the provider that the customer has suppressed ALERT: by a mute if muted_until is set,
- * otherwise by maintenance.
- */
-void provider_report_mute(struct alerts *a, const struct open_alert *alert);
+/* Informs the provider that the customer has suspended ALERT, BY_MUTE or else by maintenance. */
+void provider_report_mute(struct alerts *a, const struct open_alert *alert, bool by_mute);
 
 #endif

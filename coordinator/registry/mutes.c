@@ -29,6 +29,8 @@ static const struct field fields[] = {
 	BY_FIELD(OF(by), "The name of the API key that created it."),
 	{.name = "by_customer", .type = FIELD_BOOL, .offset = OF(by_customer), .flags = FIELD_WIRE | FIELD_SPARSE,
 		.doc = "That key does not cover the organization default."},
+	{.name = "own_side", .type = FIELD_BOOL, .offset = OF(own_side), .flags = FIELD_WIRE | FIELD_SPARSE,
+		.doc = "The provider is still notified."},
 	CREATED_AT_FIELD(OF(created_wall_ms), "When it began."),
 };
 const struct schema mute_schema = {.name = "mute", .fields = fields, .n_fields = ARRAY_LEN(fields),
@@ -49,7 +51,7 @@ static void check(const struct draft *d, struct problems *p)
 	else if (mute->to_wall_ms - mute->created_wall_ms > MUTE_MAX_MS)
 		problems_add(p, "to", "accepted: at most 366 days from now");
 	mute->for_ms = UNSET;
-	mute->by_customer = scope_is_customers(d->scope);
+	mute->by_customer = mute->own_side = scope_is_customers(d->scope);
 }
 
 static void clear_positions(void *object)
@@ -100,14 +102,27 @@ static bool mute_covers(struct mute *mute, const struct monitor *m)
 	return coverage_has(&about, m);
 }
 
+static bool takes_precedence(const struct mute *a, const struct mute *b)
+{
+	return a->own_side == b->own_side ? a->to_wall_ms > b->to_wall_ms : b->own_side;
+}
+
 const struct mute *registry_mute_of(struct registry *r, const struct monitor *m, int64_t wall_ms)
 {
-	const struct mute *last = NULL;
+	const struct mute *best = NULL;
 
 	OBJECTS_FOREACH_OF (r, &mute_type, m->organization, struct mute, mute)
-		if (mute->to_wall_ms > (last ? last->to_wall_ms : wall_ms) && mute_covers(mute, m))
-			last = mute;
-	return last;
+		if (mute->to_wall_ms > wall_ms && (!best || takes_precedence(mute, best)) &&
+			mute_covers(mute, m))
+			best = mute;
+	return best;
+}
+
+bool registry_is_fully_muted(struct registry *r, const struct monitor *m, int64_t wall_ms)
+{
+	const struct mute *mute = registry_mute_of(r, m, wall_ms);
+
+	return mute && !mute->own_side;
 }
 
 bool registry_is_muted_as_new(struct registry *r, const struct monitor *m, int64_t wall_ms)
@@ -126,9 +141,10 @@ struct mute *mute_after_move(
 {
 	int64_t wall_ms = clock_wall_ms();
 	const struct mute *old = registry_mute_of(r, from, wall_ms);
+	const struct mute *other = old ? registry_mute_of(r, to, old->to_wall_ms - 1) : NULL;
 	char id[ID_TEXT_SIZE];
 
-	if (!old || registry_mute_of(r, to, old->to_wall_ms - 1))
+	if (!old || (other && !takes_precedence(old, other)))
 		return NULL;
 	struct mute *mute = object_new(&mute_type);
 	*mute = (struct mute){.id = id_new(),
@@ -143,6 +159,8 @@ struct mute *mute_after_move(
 				? "muted before it was moved"
 				: old->reason),
 		.by = mem_strdup(old->by),
+		.by_customer = old->own_side,
+		.own_side = old->own_side,
 		.created_wall_ms = wall_ms};
 	mute->about.monitors.item[0] = mem_strdup(id_format(&to->id, id));
 	return mute;

@@ -25,7 +25,7 @@ static int list_effective_ancestors(
 		struct registry *r = wd->v->c->registry;
 
 		if (!registry_is_muted_as_new(r, &wd->ancestor[i]->entry->m, clock_wall_ms()) ||
-			registry_mute_of(r, &wd->entry->m, clock_wall_ms()))
+			registry_is_fully_muted(r, &wd->entry->m, clock_wall_ms()))
 			out[n++] = wd->ancestor[i];
 	}
 	return n;

@@ -104,7 +104,7 @@ static void attend_clock(struct watched_monitor *wd, int64_t now_ms)
 	bool runs = !outage_clock_is_empty(wd->w, now_ms);
 
 	outage_clock_set_paging_state(wd->w,
-		runs && registry_mute_of(c->registry, &wd->entry->m, clock_wall_ms()),
+		runs && registry_is_fully_muted(c->registry, &wd->entry->m, clock_wall_ms()),
 		runs && alerts_has_pending_page(c->alerts, outage_carrier(wd->w), &wd->id));
 }
 

@@ -73,7 +73,9 @@
  *     recipients get no recovery. Without one, a failure is over when it ceases to be critical.
  * 14. An alert that only its customer handles stays active for the provider: for foreign routes,
  *     other than those with `shared_ack`, and for the unrouted channels that people read. The
- *     clocks of the other routes stand still, and their recipients get only updates.
+ *     clocks of the other routes stand still, and their recipients get only updates. Her mute has
+ *     the same effect, except that law 7 applies to those recipients, and that all unrouted
+ *     channels are notified.
  * 15. An alert that is silent for the organization, or for its provider, matches none of their
  *     routes, and gets no new recipient among their channels. Law 6 does not apply to it.
  *
@@ -213,6 +215,8 @@ struct planner_alert {
 	bool is_silent[2];
 	/* Only the customer handles the outage of the monitor's parent (law 14). */
 	bool customer_handles_parent;
+	/* The customer has muted the monitor, or the parent that holds it back (law 14). */
+	bool is_own_side_muted;
 	struct planner_wake wake; /* the wake_after of its monitor */
 	int64_t began_wall_ms;    /* when its cause began */
 	int64_t opened_wall_ms;
@@ -343,6 +347,7 @@ struct planner_history {
 	struct critical_phase critical; /* of a threshold (laws 3 and 10) */
 	bool withheld;                  /* law 7: an event was not sent */
 	bool withheld_lapse;            /* that event has ended an acknowledgement */
+	bool withheld_own_side;         /* law 14: an event was sent only to the provider */
 };
 
 /* ---- a run */
@@ -378,6 +383,13 @@ struct planner_result {
 /* Returns the route NAME, or NULL if there is none or NAME is NULL. */
 const struct planner_route *planner_find_route(
 	const struct planner_routing *routing, const char *name);
+
+/*
+ * Whether ALERT has recipients that a customer's mute does not stop. Otherwise that mute suspends
+ * it. The unrouted channels share the mute if all of the provider's routes that match do.
+ */
+bool planner_has_provider_side(const struct planner_alert *alert,
+	const struct planner_routing *routing, int64_t now_wall_ms);
 
 /* Runs the planner. MARKS has an entry for each target. NOW_WALL_MS must be positive. */
 struct planner_result planner_run(const struct planner_alert *alert,

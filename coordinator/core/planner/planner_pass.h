@@ -22,6 +22,7 @@ struct planner_pass {
 	bool needs_action;  /* the alert is neither handled nor recovering */
 	bool is_open;       /* the alert is unacknowledged, at least for the provider */
 	bool only_provider; /* the customer handles it, so only the provider is paged (law 14) */
+	bool only_muted;    /* she has muted it, and neither it nor its parent is acknowledged */
 	/* The organization has routes other than its provider's. */
 	bool has_own_routes;
 	/* In both arrays, [0] is for the organization's recipients and [1] for the provider's. */
@@ -146,17 +147,20 @@ static inline int64_t clocks_now_wall_ms(const struct planner_pass *r)
 }
 
 /*
- * Whether CHANNEL reaches the provider's staff, who are still paged after a customer's
- * acknowledgement (law 14). ROUTE leads to CHANNEL, and is NULL if that is unrouted.
+ * Whether CHANNEL is still notified during a customer's mute (law 14). ROUTE leads to CHANNEL, and
+ * is NULL if that is unrouted.
  */
+static inline bool is_on_provider_side(
+	const struct planner_route *route, const struct planner_target *channel)
+{
+	return channel->unrouted || (channel->foreign && !(route && route->shared_ack));
+}
+
+/* Whether people read such a channel. They are also paged after her acknowledgement. */
 static inline bool reaches_provider(
 	const struct planner_route *route, const struct planner_target *channel)
 {
-	bool shares_ack = route && route->shared_ack;
-
-	if (channel->reach == REACH_PROGRAM)
-		return false;
-	return channel->unrouted || (channel->foreign && !shares_ack);
+	return channel->reach != REACH_PROGRAM && is_on_provider_side(route, channel);
 }
 
 /* ---- planner_recipients.c */
@@ -206,6 +210,8 @@ void planner_update_critical_phase(struct planner_pass *r);
 void planner_begin_critical_phase(struct planner_pass *r);
 
 /* ---- planner_routes.c */
+/* Whether routes of the provider match. *HAS_UNSHARED: one of them has no `shared_ack`. */
+bool planner_matches_provider_route(struct planner_pass *r, bool *has_unshared);
 /* Plans the messages of the unrouted channels, and of all routes that match. */
 void planner_visit_all(struct planner_pass *r);
 

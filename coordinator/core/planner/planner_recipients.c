@@ -58,7 +58,8 @@ static void refresh_recipient(const struct planner_pass *r, struct planner_recip
 	if (recipient->address == 0)
 		recipient->address = recipient->target->address;
 	recipient->is_provider_staff = reaches_provider(route, recipient->target);
-	if (is_woken_again(r, recipient) && (recipient->is_provider_staff || !r->only_provider))
+	if (is_woken_again(r, recipient) &&
+		(recipient->is_provider_staff || !r->only_provider || r->only_muted))
 		recipient->unwoken = true;
 	if (recipient->target->reach < REACH_BOTH)
 		recipient->unwoken = false;
@@ -486,6 +487,8 @@ static bool is_notified_without_route(
 		return false;
 	if (!target->unrouted && (r->has_own_routes || r->alert->is_silent[0]))
 		return false;
+	if (r->only_muted)
+		return is_on_provider_side(NULL, target);
 	return !r->only_provider || reaches_provider(NULL, target);
 }
 

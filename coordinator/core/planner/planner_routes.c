@@ -85,6 +85,24 @@ static bool route_matches(struct planner_pass *r, const struct planner_route *ro
 	return span_at(&route->hours, r->now_wall_ms) != NULL;
 }
 
+bool planner_matches_provider_route(struct planner_pass *r, bool *has_unshared)
+{
+	bool has_match = false;
+
+	*has_unshared = false;
+	for (int fallback = 0; fallback < 2 && !has_match && !r->alert->is_silent[1]; fallback++)
+		for (size_t i = 0; i < r->routing->n_routes; i++) {
+			const struct planner_route *route = &r->routing->routes[i];
+			if (!route->foreign || route->fallback != fallback)
+				continue;
+			if (!route->fallback && !route_matches(r, route))
+				continue;
+			has_match = true;
+			*has_unshared = *has_unshared || !route->shared_ack;
+		}
+	return has_match;
+}
+
 /* ---- the steps of a route */
 
 /*

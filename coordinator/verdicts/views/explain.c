@@ -305,7 +305,8 @@ static json_t *explain_mute(struct verdicts *v, const struct monitor *m)
 		"alone",
 		mute->about.monitors.n == 1 && mute->about.services.n + mute->about.labels.n == 0,
 		"words",
-		json_sprintf("muted until %s: alerts open, but nobody is notified", until));
+		json_sprintf("muted until %s: alerts open, but %s notified", until,
+			mute->own_side ? "the organization is not" : "nobody is"));
 }
 
 /* The registry knows the probes' limits only for a literal address. For a name, a vote has the

@@ -79,7 +79,7 @@ export default {
   mute: 'Mute',
   quiet_why: 'Reason',
   unmute: 'Unmute',
-  muted_until: 'Muted until {time}: nobody is notified. Outages still count.',
+  muted_until: 'Muted until {time}. Outages still count.',
   no_vote: 'no result',
   silent: 'no result for {time}',
   d_down: '{n} of {of} {unit}s report down; {need} {need|is|are} needed.',

@@ -79,7 +79,7 @@ export default {
   mute: 'ミュート',
   quiet_why: '理由',
   unmute: 'ミュートを解除',
-  muted_until: '{time} までミュート中です。通知は送られませんが、停止時間は記録されます。',
+  muted_until: '{time} までミュート中です。停止時間は記録されます。',
   no_vote: '結果なし',
   silent: '{time}結果なし',
   d_down: '{of} {unit}中 {n} が停止と判定しました（必要数 {need}）。',
