@@ -73,7 +73,7 @@ static void print_unrouted(struct cli *cli, const json_t *notifications)
 		return;
 	char *organizations = value_join(names, ", ");
 	evidence_printf(cli, "unrouted",
-		"nobody would be notified of an outage of %" PRId64 " monitor%s in %s", n,
+		"no route or channel is set up for an outage of %" PRId64 " monitor%s in %s", n,
 		n == 1 ? "" : "s", organizations);
 	evidence_line(cli, "",
 		json_is_true(value_at(notifications, "has_channel"))

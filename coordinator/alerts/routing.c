@@ -253,12 +253,17 @@ static unsigned named_kinds_of(const json_t *channel)
 	return named;
 }
 
+static bool is_for_customer(const json_t *channel)
+{
+	return member_is_true(channel, "customer") ||
+	       strcmp(member_text_or_empty(channel, "audience"), "customer") == 0;
+}
+
 static unsigned ignored_kinds_of(const json_t *channel)
 {
 	unsigned named = named_kinds_of(channel), accepted = named ? named : ~0U;
 
-	if (member_is_true(channel, "customer") ||
-		strcmp(member_text_or_empty(channel, "audience"), "customer") == 0)
+	if (is_for_customer(channel))
 		accepted &= ~(1U << ALERT_PROBE);
 	return ~accepted;
 }
@@ -285,6 +290,8 @@ static void add_channel(struct translation *t, const json_t *channel)
 	if (member_is_true(channel, "customer"))
 		target->optional_kinds = 1U << ALERT_OBJECTIVE & ~named_kinds_of(channel);
 	set_channel_traits(t, target, channel_type_written(channel), named_kinds_of(channel));
+	target->is_last_resort =
+		!target->foreign && target->reach != REACH_PROGRAM && !is_for_customer(channel);
 }
 
 /*
@@ -328,6 +335,37 @@ static bool is_personal(const struct planner_target *channel, const struct recei
 	return channel->reach >= REACH_BOTH || (slash && way_of(slash + 1, person->name));
 }
 
+/* Only a route may wake a person, or a member of a rota. */
+static void spare_from_last_resort(struct translation *t, size_t index, bool *seen)
+{
+	struct planner_target *target = &t->targets[index];
+
+	if (seen[index])
+		return;
+	seen[index] = true;
+	if (target->reach == REACH_WAKES)
+		target->is_last_resort = false;
+	for (size_t i = 0; i < target->members.n; i++)
+		spare_from_last_resort(t, target->members.item[i], seen);
+}
+
+static void spare_people_and_rotas(struct translation *t)
+{
+	const struct receivers *rc = t->receivers;
+	const struct receiver_person *people = rc->people.item;
+	const struct rota *rotas = rc->rotas.item;
+	bool *seen = pool_array(t, t->routing.n_targets, sizeof(*seen));
+	size_t index;
+
+	for (size_t i = 0; i < rc->people.n; i++)
+		if (find_target(t, people[i].name, &index))
+			spare_from_last_resort(t, index, seen);
+	for (size_t i = 0; i < rc->rotas.n; i++)
+		for (size_t k = 0; k < rotas[i].members.n; k++)
+			if (find_target(t, rotas[i].members.item[k], &index))
+				spare_from_last_resort(t, index, seen);
+}
+
 static void add_targets(struct translation *t)
 {
 	const struct receivers *rc = t->receivers;
@@ -361,6 +399,7 @@ static void add_targets(struct translation *t)
 	for (size_t i = 0; i < rc->rotas.n; i++)
 		if (is_wanted(t, rotas[i].name))
 			add_rota(t, rotas[i].name, &rotas[i], NULL);
+	spare_people_and_rotas(t);
 }
 
 /* ---- routes */

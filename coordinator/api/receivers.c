@@ -190,7 +190,8 @@ static struct planner_routing *routing_for(const struct api_request *r, const ch
 
 static void handle_receivers_status(struct api_request *r)
 {
-	const struct planner_alert alert = {.kind = ALERT_DOWN, .severity = SEVERITY_CRITICAL};
+	const struct planner_alert alert = {
+		.kind = ALERT_DOWN, .severity = SEVERITY_CRITICAL, .last_resort = LAST_RESORT_ALL};
 	const char *organization = r->params[0];
 	int64_t wall_ms = clock_wall_ms();
 
@@ -281,7 +282,8 @@ static void reply_told(struct api_request *r, const struct question *q, const st
 	struct planner_alert alert = {.kind = q->kind < 0 ? ALERT_DOWN : (enum alert_kind)q->kind,
 		.severity = q->severity < 0 ? SEVERITY_CRITICAL : (enum severity)q->severity,
 		.reason = blocked ? reason_code(REASON_HTTP_STATUS) : q->reason,
-		.blocked = blocked};
+		.blocked = blocked,
+		.last_resort = LAST_RESORT_ALL};
 	struct planner_routing *routing = routing_for(r, m->organization, rc, q->wall_ms);
 	const struct silent_routes silence = silence_of(r->coordinator->registry, rc, m);
 	routing_set_monitor_attributes(&alert, m);

@@ -627,6 +627,10 @@ static void add_rows(struct notification *n, const struct alert *alert)
 	notification_add_row(n, LABEL_BY, alert->closed.by);
 	add_comment(n, alert);
 	notification_add_row(n, LABEL_SERVICE, alert->monitor.service);
+	if (alert->lacks_route && !closed)
+		notification_add_row(n, LABEL_ROUTING,
+			is_japanese(n) ? "このモニターを選択するルートがありません"
+				       : "no route selects this monitor");
 	notification_add_row(n, LABEL_MEMO, alert->monitor.memo);
 }
 

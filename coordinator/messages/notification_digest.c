@@ -399,6 +399,8 @@ static const char *handling_suffix(const struct notification *n, const struct al
 		return is_japanese(n) ? "、顧客は把握済み" : ", seen by the customer";
 	if (alert->state == ALERT_ACKNOWLEDGED)
 		return is_japanese(n) ? "、対応中" : ", acknowledged";
+	if (alert->lacks_route && alert->state != ALERT_CLOSED)
+		return is_japanese(n) ? "、ルートなし" : ", no route selects it";
 	return "";
 }
 

@@ -151,6 +151,7 @@ const char *const notification_labels[LABEL_COUNT][NOTIFICATION_LANGUAGES] = {
 	[LABEL_SERVICE] = {"Service", "サービス"},
 	[LABEL_MONITORS] = {"Monitors", "モニター"},
 	[LABEL_UNCHECKED] = {"Not checked", "チェックできなかったモニター"},
+	[LABEL_ROUTING] = {"Routing", "ルーティング"},
 	[LABEL_MEMO] = {"Memo", "メモ"},
 	[LABEL_HEADERS] = {"Response headers", "応答ヘッダー"},
 	[LABEL_RESPONSE] = {"Response", "応答の冒頭"},

@@ -8,6 +8,7 @@ const struct stored_field *stored_fields(void)
 	// clang-format off
 	static const struct stored_field rows[] = {
 		{STORE_ALERT_KIND, "observed.excerpt_public", SINCE_ANY},
+		{STORE_ALERT_KIND, "lacks_route", SINCE_ANY},
 		{STORE_NOTIFIED, "withheld_own_side", SINCE_ANY},
 		{STORE_MUTE, "own_side", SINCE_ANY},
 		{0},

@@ -88,7 +88,7 @@
 #define SCN_STEPS_MAX    100
 #define SCN_EXPECTS_MAX  60
 #define SCN_RATE_MAX     100
-#define SCN_LINE_SIZE    512
+#define SCN_LINE_SIZE    1024
 #define SCN_HOLD_MS      30000
 #define SCN_ALL          (-1) /* every probe, every monitor */
 

@@ -29,13 +29,13 @@ static const char *gap_text(enum reach_gap gap)
 		return tr("an outage would notify nobody, because no channel is left");
 	case GAP_NO_ROUTE:
 		return tr(
-			"an outage would notify nobody, because no route matches the service and labels; correct those, or add a default route ('default: true')");
+			"no route would select an outage, because none matches the service and labels; correct those, or add a default route ('default: true')");
 	case GAP_HOURS:
 		return tr(
-			"outside the hours of its routes, an outage would notify nobody; add a default route ('default: true') for the other times");
+			"outside the hours of its routes, none would select an outage; add a default route ('default: true') for the other times");
 	default:
 		return tr(
-			"an outage would notify nobody, because its routes or channels filter it out; their kinds must include down, and their severities critical");
+			"its routes or channels would filter out an outage; their kinds must include down, and their severities critical");
 	}
 }
 

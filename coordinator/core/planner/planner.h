@@ -48,7 +48,9 @@
  *    those whom a cause has woken, unless the kind is named.
  * 6. An alert that nobody has received, and that no step is going to send, is reported as reaching
  *    nobody. A channel on which another alert stands in for it gets no opening, and counts as
- *    reached.
+ *    reached. An outage that neither a route nor an unrouted channel for people takes goes to the
+ *    channels of *last resort*: quietly to those that inform, and if there is none, to those that
+ *    wake, after UNINFORMED_WAKE_MS.
  * 7. While an alert is suspended, its recipients get only actions of people, such as comments, and
  *    its closing. If it has changed meanwhile, they get one update when that ends.
  * 8. An alert that opens as `regional` is delayed for people. For a channel that `waits`, no clock
@@ -143,6 +145,8 @@ struct planner_target {
 	bool unrouted; /* it gets alerts regardless of routes (coordinator.yml) */
 	/* The regional delay applies (law 8): people read it, and it does not name `regional`. */
 	bool waits;
+	/* It gets the outages that no route takes (law 6). */
+	bool is_last_resort;
 	bool foreign;  /* it belongs to the provider, and only foreign routes name it */
 	bool is_pager; /* it opens an incident for each alert */
 	enum planner_reach reach;
@@ -196,6 +200,9 @@ struct planner_causes {
 	size_t unconfirmed, unhandled;
 };
 
+/* Which channels of last resort an alert may use (law 6). */
+enum planner_last_resort { LAST_RESORT_NONE, LAST_RESORT_INFORMS, LAST_RESORT_ALL };
+
 struct planner_alert {
 	enum alert_state state;
 	enum alert_kind kind;
@@ -217,6 +224,7 @@ struct planner_alert {
 	bool customer_handles_parent;
 	/* The customer has muted the monitor, or the parent that holds it back (law 14). */
 	bool is_own_side_muted;
+	enum planner_last_resort last_resort;
 	struct planner_wake wake; /* the wake_after of its monitor */
 	int64_t began_wall_ms;    /* when its cause began */
 	int64_t opened_wall_ms;
@@ -377,6 +385,7 @@ struct planner_result {
 	bool follows_causes;
 	/* A reachable channel of a current step, or an unrouted one, is or was woken. */
 	bool wakes_somebody;
+	bool lacks_route;    /* it is left to the channels of last resort (law 6) */
 	bool reaches_nobody; /* false for a closed alert */
 };
 

@@ -35,6 +35,7 @@ struct planner_pass {
 	bool phase_ended;       /* the critical phase of a threshold has ended in this run */
 	bool has_only_joined;   /* all its pages so far were part of another alert's (law 12) */
 	bool has_substitute;    /* another alert reports it on some channel (law 6) */
+	bool is_taken;          /* a route or an unrouted channel for people accepts it (law 6) */
 	bool only_first_steps;  /* law 5: only first steps are carried out */
 	bool awaits_first_step; /* a first step is still to come */
 	/* The kinds and severities by which routes select the alert: 1 << value for each. */
@@ -172,9 +173,13 @@ const struct planner_target *planner_find_channel(
  * current names of their channels.
  */
 void planner_prepare_recipients(struct planner_pass *r);
+/* Whether a customer's mute stops the messages to RECIPIENT, which must have its `target`. */
+bool planner_is_own_side(const struct planner_pass *r, const struct planner_recipient *recipient);
 /* Plans the messages of VISIT for all channels of the target INDEX. */
 void planner_visit_target(struct planner_pass *r, size_t index, const struct step_visit *visit);
 void planner_visit_unrouted(struct planner_pass *r);
+/* Call after the routes have been visited. */
+void planner_visit_last_resort(struct planner_pass *r);
 
 /* ---- planner_pagers.c */
 /* Notes the pagers that have a new name or address. The recipients must have their `target`. */

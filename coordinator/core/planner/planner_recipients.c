@@ -39,6 +39,13 @@ const struct planner_route *planner_find_route(
 	return NULL;
 }
 
+bool planner_is_own_side(const struct planner_pass *r, const struct planner_recipient *recipient)
+{
+	return !recipient->is_provider_staff &&
+	       !is_on_provider_side(
+		       planner_find_route(r->routing, recipient->route), recipient->target);
+}
+
 /*
  * Whether this run pages RECIPIENT again. It does not if RECIPIENT was already paged after the
  * worse outage began.
@@ -237,6 +244,7 @@ static struct step_visit schedule_page(
 		.episode = &r->history->episode,
 		/* A dip must not move a page that was sent, or its step would be repeated. */
 		.skipped_ms = has_its_page(r, channel) ? 0 : r->history->critical.skipped_ms,
+		.is_last_resort = r->result.lacks_route,
 		.informs_nobody = r->informs_nobody[channel->foreign]};
 	int64_t earliest_wall_ms =
 		channel->reach >= REACH_BOTH && !planner_episode_delays_page(r, channel)
@@ -396,6 +404,8 @@ static void visit_channel(struct planner_pass *r, size_t index, const struct ste
 
 	if (!channel_accepts(r, channel, visit->route))
 		return;
+	if (visit->route || channel->reach != REACH_PROGRAM)
+		r->is_taken = true;
 	if (is_redundant_for(r, channel)) {
 		r->has_substitute = true;
 		return;
@@ -492,26 +502,58 @@ static bool is_notified_without_route(
 	return !r->only_provider || reaches_provider(NULL, target);
 }
 
+static void visit_without_route(struct planner_pass *r, size_t index)
+{
+	struct step_summary summary = {0};
+	struct step_visit visit = {
+		.at_wall_ms = clocks_now_wall_ms(r), .due = r->may_notify, .summary = &summary};
+
+	if (r->routing->targets[index].waits && r->history->quiet_wall_ms > visit.at_wall_ms) {
+		visit.at_wall_ms = r->history->quiet_wall_ms;
+		visit.due = false;
+		if (r->result.active)
+			next_at(r, r->history->quiet_wall_ms);
+	}
+	visit_channel(r, index, &visit);
+	if (summary.woken.at_wall_ms > r->now_wall_ms)
+		r->awaits_first_step = true;
+	else if (summary.woken.has_responder)
+		r->result.wakes_somebody = true;
+}
+
 void planner_visit_unrouted(struct planner_pass *r)
 {
-	for (size_t i = 0; i < r->routing->n_targets; i++) {
-		const struct planner_target *target = &r->routing->targets[i];
-		struct step_summary summary = {0};
-		struct step_visit visit = {.at_wall_ms = clocks_now_wall_ms(r),
-			.due = r->may_notify,
-			.summary = &summary};
-		if (!is_notified_without_route(r, target))
-			continue;
-		if (target->waits && r->history->quiet_wall_ms > visit.at_wall_ms) {
-			visit.at_wall_ms = r->history->quiet_wall_ms;
-			visit.due = false;
-			if (r->result.active)
-				next_at(r, r->history->quiet_wall_ms);
-		}
-		visit_channel(r, i, &visit);
-		if (summary.woken.at_wall_ms > r->now_wall_ms)
-			r->awaits_first_step = true;
-		else if (summary.woken.has_responder)
-			r->result.wakes_somebody = true;
-	}
+	for (size_t i = 0; i < r->routing->n_targets; i++)
+		if (is_notified_without_route(r, &r->routing->targets[i]))
+			visit_without_route(r, i);
+}
+
+/* An outage that a route has sent is not left out when the hours of that route end. */
+static bool is_left_out(const struct planner_pass *r)
+{
+	const struct planner_alert *alert = r->alert;
+
+	if (!(r->people_kinds & OUTAGE_KIND_BIT) || !r->has_own_routes || r->is_taken)
+		return false;
+	for (size_t i = 0; i < r->history->n_recipients; i++)
+		if (r->history->recipients[i].route)
+			return false;
+	return !r->only_provider && !alert->is_silent[0] && !alert->is_silent[1];
+}
+
+void planner_visit_last_resort(struct planner_pass *r)
+{
+	const struct planner_target *targets = r->routing->targets;
+
+	if (r->alert->last_resort == LAST_RESORT_NONE || !is_left_out(r))
+		return;
+	r->result.lacks_route = true;
+	for (size_t i = 0; i < r->routing->n_targets; i++)
+		if (targets[i].is_last_resort && targets[i].reach != REACH_WAKES)
+			visit_without_route(r, i);
+	if (r->informs[0] || r->alert->last_resort != LAST_RESORT_ALL)
+		return;
+	for (size_t i = 0; i < r->routing->n_targets; i++)
+		if (targets[i].is_last_resort && targets[i].reach == REACH_WAKES)
+			visit_without_route(r, i);
 }

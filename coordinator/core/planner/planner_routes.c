@@ -361,6 +361,7 @@ void planner_visit_all(struct planner_pass *r)
 		planner_visit_unrouted(r);
 		visit_routes(r);
 	}
+	planner_visit_last_resort(r);
 	/*
 	 * Reset the routes that no longer page, so that their first step gets its full time if the
 	 * alert becomes worse again.

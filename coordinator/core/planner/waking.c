@@ -198,7 +198,7 @@ int64_t waking_earliest_wall_ms(const struct planner_alert *alert, const struct 
 {
 	int64_t after_ms = waking_after_ms(alert, path->routing, path->route);
 
-	if (alert->informs_only)
+	if (alert->informs_only || (path->is_last_resort && path->channel->reach != REACH_WAKES))
 		return WAKING_NEVER;
 	if (path->routing->wakes_at_once)
 		return 0;
@@ -206,5 +206,7 @@ int64_t waking_earliest_wall_ms(const struct planner_alert *alert, const struct 
 	if (wall_ms == WAKING_NEVER && path->informs_nobody &&
 		!(path->episode && path->episode->woken_wall_ms != 0))
 		wall_ms = alert->opened_wall_ms + max_i64(after_ms, UNINFORMED_WAKE_MS);
+	if (path->is_last_resort)
+		wall_ms = max_i64(wall_ms, alert->opened_wall_ms + UNINFORMED_WAKE_MS);
 	return max_i64(wall_ms, waking_retry_wall_ms(alert, path));
 }

@@ -46,6 +46,7 @@ struct waking_path {
 	int64_t skipped_ms;            /* of the alert's critical phase (critical_phase.h) */
 	bool has_woken;                /* the route has woken somebody already */
 	bool has_joined;     /* it has done so only together with another alert (law 12) */
+	bool is_last_resort; /* no route takes the outage (law 6) */
 	bool informs_nobody; /* no recipient of the alert can be informed */
 };
 

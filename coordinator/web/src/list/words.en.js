@@ -2,8 +2,8 @@
 export default {
   reach_title: 'Notification problems',
   reach_no_channel: 'Nobody is notified of alerts: there is no channel.',
-  reach_unrouted: 'Nobody would be notified of an outage of {count} {n|monitor|monitors}.',
-  reach_unrouted_in: 'Nobody would be notified of an outage of {count} {n|monitor|monitors} ({names}).',
+  reach_unrouted: 'No route selects an outage of {count} {n|monitor|monitors}.',
+  reach_unrouted_in: 'No route selects an outage of {count} {n|monitor|monitors} ({names}).',
   reach_failing: '{n|Channel|Channels} {names} {n|has|have} been failing for {time}.',
   reach_people: 'Add people',
   reach_channels: 'Go to channels',

@@ -2,8 +2,8 @@
 export default {
   reach_title: '通知の問題',
   reach_no_channel: 'チャネルがないため、アラートは誰にも通知されません。',
-  reach_unrouted: '{count} {n|件|件}のモニターは、停止しても誰にも通知されません。',
-  reach_unrouted_in: '{count} {n|件|件}のモニター（{names}）は、停止しても誰にも通知されません。',
+  reach_unrouted: '{count} {n|件|件}のモニターは、停止してもどのルートにも選択されません。',
+  reach_unrouted_in: '{count} {n|件|件}のモニター（{names}）は、停止してもどのルートにも選択されません。',
   reach_failing: '{n|チャネル|チャネル} {names} への送信が {time}前から失敗しています。',
   reach_people: '担当者を追加',
   reach_channels: 'チャネルの設定へ',

@@ -35,7 +35,7 @@ export default {
   route_none: 'Every alert goes to {names}.',
   route_none_nobody: 'Nobody is notified yet. Add a channel, and it gets every alert.',
   route_besides: 'These channels of coordinator.yml get alerts regardless of routes: {names}.',
-  route_unused: 'No route leads to {names}, so they get no alerts.',
+  route_unused: 'No route leads to {names}.',
   route_separator: ', ',
   route_groups_about: 'One name for several people or channels.',
   test_about: 'If an alert opened now, and nobody acknowledged it.',

@@ -35,7 +35,7 @@ export default {
   route_none: 'すべてのアラートの通知先：{names}',
   route_none_nobody: 'まだ誰にも通知されません。チャネルを追加すると、すべてのアラートがそこに届きます。',
   route_besides: 'coordinator.yml の次のチャネルには、ルートに関係なくアラートが届きます：{names}',
-  route_unused: '{names} へのルートがないため、アラートは届きません。',
+  route_unused: '{names} へのルートがありません。',
   route_separator: '、',
   route_groups_about: '複数の担当者やチャネルを 1 つの名前にまとめます。',
   test_about: '今アラートが発生し、誰も対応しなかった場合です。',
