@@ -74,7 +74,8 @@ bool database_page_read(const char *state_dir, struct database_page *out)
 	*out = (struct database_page){.waited_ms = UNSET,
 		.is_of_start = json_is_true(json_object_get(document, "of_start")),
 		.progress = member_or(document, "progress", json_object()),
-		.peers = member_or(document, "peers", json_object())};
+		.peers = member_or(document, "peers", json_object()),
+		.informed = member_or(document, "informed", json_object())};
 	if (passed_ms >= 0 && waited_ms >= 0) {
 		out->waited_ms =
 			waited_ms + (out->is_of_start ? min_i64(passed_ms, GAP_MAX_MS) : 0);
@@ -92,12 +93,12 @@ bool database_page_read(const char *state_dir, struct database_page *out)
 int database_page_write(const char *state_dir, const struct database_page *page)
 {
 	char incident[ID_TEXT_SIZE], *path = page_path(state_dir), *boot = read_boot_id();
-	json_t *document = json_pack("{s:s, s:I, s:o*, s:s*, s:O, s:I, s:O, s:b}", "boot", boot,
-		"written_at_ms", (json_int_t)clock_boot_ms(), "waited_ms",
+	json_t *document = json_pack("{s:s, s:I, s:o*, s:s*, s:O, s:I, s:O, s:O, s:b}", "boot",
+		boot, "written_at_ms", (json_int_t)clock_boot_ms(), "waited_ms",
 		page->waited_ms == UNSET ? NULL : json_integer(page->waited_ms), "incident",
 		id_is_zero(&page->incident) ? NULL : id_format(&page->incident, incident),
 		"progress", page->progress, "retry_in_ms", (json_int_t)page->retry_in_ms, "peers",
-		page->peers, "of_start", page->is_of_start);
+		page->peers, "informed", page->informed, "of_start", page->is_of_start);
 	char *text = dump_json(document, JSON_COMPACT),
 	     *padded = mem_printf("%-*s\n", PAGE_FILE_MIN_BYTES - 1, text ? text : "");
 	int rc = file_overwrite(path, padded, strlen(padded), 0600);
@@ -127,5 +128,6 @@ void database_page_clear(struct database_page *page)
 {
 	json_decref(page->progress);
 	json_decref(page->peers);
+	json_decref(page->informed);
 	*page = (struct database_page){0};
 }

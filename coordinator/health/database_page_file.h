@@ -2,7 +2,7 @@
 /*
  * The file database-page.json in state_dir carries the page about an unreachable PostgreSQL from
  * one process to the next. It exists if this coordinator was the active one when it last had the
- * database. Older versions ignore it.
+ * database, or has found no active one since. Older versions ignore it.
  */
 #ifndef QUORATE_HEALTH_DATABASE_PAGE_FILE_H
 #define QUORATE_HEALTH_DATABASE_PAGE_FILE_H
@@ -21,6 +21,7 @@ struct database_page {
 	int64_t retry_in_ms; /* until its next attempt */
 	bool is_of_start;    /* a start has failed, so the time until the next one counts */
 	json_t *peers;       /* its keys are the addresses of the coordinators */
+	json_t *informed;    /* its keys are the parts of the store whose failure was reported */
 };
 
 /* Fills OUT, and brings its times up to date. Returns false if there is no file. OUT has to be

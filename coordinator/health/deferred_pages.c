@@ -175,6 +175,24 @@ static json_t *peers_of(const struct coordinator *c, json_t *earlier)
 	return peers;
 }
 
+/*
+ * The store cannot record these problems, so the next process would not know that they need a
+ * recovery. A pair holds their messages back at first.
+ */
+static json_t *informed_of(const struct coordinator *c, const json_t *earlier)
+{
+	json_t *informed = json_object();
+
+	for (int part = 0; part < STORE_PART_COUNT; part++) {
+		const char *name = store_part_names[part];
+		bool is_sent =
+			!c->cluster || c->tells_from_memory || json_object_get(earlier, name);
+		if (c->store_problem[part] && store_is_unreachable(c->store, part) && is_sent)
+			json_object_set_new(informed, name, json_true());
+	}
+	return informed;
+}
+
 static void save_cb(void *pages)
 {
 	struct deferred_pages *d = pages;
@@ -183,11 +201,13 @@ static void save_cb(void *pages)
 		.waited_ms = p->detail ? p->earlier_ms + clock_now_ms() - p->changed_at_ms : UNSET,
 		.incident = p->incident,
 		.progress = progress_of(p),
-		.peers = peers_of(p->c, d->saved.peers)};
+		.peers = peers_of(p->c, d->saved.peers),
+		.informed = informed_of(p->c, d->saved.informed)};
 	bool is_same = now.waited_ms == d->saved.waited_ms &&
 		       id_equal(&now.incident, &d->saved.incident) &&
 		       json_equal(now.progress, d->saved.progress) &&
-		       json_equal(now.peers, d->saved.peers);
+		       json_equal(now.peers, d->saved.peers) &&
+		       json_equal(now.informed, d->saved.informed);
 
 	tick_set(&d->save, SECOND_MS);
 	if (is_same || database_page_write(p->c->conf.state_dir, &now) == -1) {
@@ -198,24 +218,26 @@ static void save_cb(void *pages)
 	d->saved = now;
 }
 
-void deferred_pages_start(struct deferred_pages *d)
+json_t *deferred_pages_start(struct deferred_pages *d)
 {
 	struct deferred_page *p = &d->page[DEFERRED_DATABASE];
 	const struct coordinator_conf *conf = &p->c->conf;
 	struct database_page left;
 
 	if (!conf->state_dir)
-		return;
+		return NULL;
 	bool exists = database_page_read(conf->state_dir, &left);
 	if (!id_is_zero(&left.incident) && id_is_zero(&p->incident)) {
 		inherit(p, &left.incident);
 		store_incident(p);
 	}
+	json_t *informed = json_incref(left.informed);
 	database_page_clear(&left);
 	if (strncmp(conf->store, "postgresql:", strlen("postgresql:")) == 0)
 		save_cb(d);
 	else if (exists)
 		database_page_remove(conf->state_dir);
+	return informed;
 }
 
 struct deferred_pages *deferred_pages_new(struct coordinator *c)

@@ -25,7 +25,8 @@ void deferred_pages_follow(
  * true. */
 bool deferred_pages_resume(struct deferred_pages *d, const struct id *id, const json_t *data);
 /* Follows the calls of deferred_pages_resume(). Takes over an incident that an earlier process
- * could not store, and keeps the file of database_page_file.h up to date from now on. */
-void deferred_pages_start(struct deferred_pages *d);
+ * could not store, and keeps the file of database_page_file.h up to date from now on. Returns
+ * its `informed` as a new reference, or NULL. */
+json_t *deferred_pages_start(struct deferred_pages *d);
 
 #endif

@@ -267,6 +267,22 @@ static void load(void *arg, const struct id *id, const json_t *data)
 	timer_set(&all->review, REVIEW_MS);
 }
 
+/* Takes INFORMED, whose keys are the parts of the store whose failure could not be stored. */
+static void inherit_unstored(struct own_problems *all, json_t *informed)
+{
+	for (int part = 0; part < STORE_PART_COUNT; part++) {
+		json_t *data = json_pack("{s:s, s:s, s:b}", "store", store_part_names[part],
+			"detail", SAY_IT_FAILED, ONLY_INFORMED, true);
+		if (json_object_get(informed, store_part_names[part]) && !find(all, data)) {
+			begin(all, data);
+			find(all, data)->inherited = true;
+			timer_set(&all->review, REVIEW_MS);
+		}
+		json_decref(data);
+	}
+	json_decref(informed);
+}
+
 /* Takes DATA. *IS_QUIET says whether the problem, which MAY_WAIT, has only informed. */
 static void announce(struct own_problems *all, json_t *data, bool may_wait, bool *is_quiet)
 {
@@ -358,7 +374,7 @@ struct own_problems *own_problems_open(struct coordinator *c)
 	timer_init(&all->recheck, c->loop, recheck, all);
 	all->listener = alerts_listen(c->alerts, on_event, all);
 	if (store_each(c->store, STORE_INCIDENT, load, all) == 0) {
-		deferred_pages_start(all->deferred);
+		inherit_unstored(all, deferred_pages_start(all->deferred));
 		announce_store_problems(all);
 		notify_on_trouble(c->notify, on_channel_trouble, all);
 		return all;

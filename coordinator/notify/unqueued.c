@@ -139,8 +139,9 @@ struct unqueued *unqueued_start(const struct unqueued_setup *s)
 		conf++) {
 		const struct channel c = {
 			.type = channel_type_of(conf), .conf = conf, .name = conf->name};
-		if (c.type->reach >= REACH_BOTH && channel_wants(&c, &event) &&
-			!member_is_true(s->progress, c.name))
+		bool has_reach =
+			s->is_quiet ? c.type->reach != REACH_WAKES : c.type->reach >= REACH_BOTH;
+		if (has_reach && channel_wants(&c, &event) && !member_is_true(s->progress, c.name))
 			start_attempt(u, &c, &event, s->key);
 	}
 	timer_init(&u->end, s->loop, unqueued_end_cb, u);

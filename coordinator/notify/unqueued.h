@@ -17,6 +17,7 @@ struct unqueued_setup {
 	const struct channel_conf *channels; /* borrowed during the call */
 	size_t n_channels;
 	enum event_type type; /* EVENT_DEGRADED or EVENT_RECOVERED */
+	bool is_quiet;        /* it goes to all channels but those that can only wake */
 	json_t *data;         /* borrowed during the call */
 	const char *key;      /* names the message in all its attempts; borrowed during the call */
 	/*

@@ -173,3 +173,43 @@ def test_database_page_in_pair(lab: Lab) -> None:
     pair.stand_by(first)
     wait_for(lambda: not os.path.exists(os.path.join(first.dir, "database-page.json")), "the standby to forget the page")
     equal(actions(pager), ["resolve", "trigger", "resolve"], "one incident")
+
+
+@needs("netns", "root", "servers", "slow", seconds=45)
+def test_database_page_of_standby(lab: Lab) -> None:
+    """A standby without the database stays quiet while its partner is active, and pages once when that is gone too. When the former
+    partner returns as a standby, it tells the webhook that the database is back."""
+    pager, hook = Pager(lab, "pager"), Receiver(lab)
+    pair = Pair(lab, patience_ms=2000, wake_after="1h", channels=[pager.channel, hook.channel])
+    pair.second.stop()
+    pair.second.configure(wake_after="2s")
+    pair.stand_by(pair.second)
+    pair.trio()
+    pair.server.crash()
+    fail_to_commit(pair.first)
+    hook.wait("the event", type="coordinator.degraded", store="state")
+    until = time.monotonic() + 12  # longer than the standby's least wait
+    wait_for(lambda: pager.deliveries or time.monotonic() > until, "the end of the wait")
+    equal(actions(pager), [], "pages while the first is active")
+    pair.first.kill()
+    wait_for(pager.pages, "the page")
+    check(b"neither the database nor an active coordinator" in pager.deliveries[-1].body, "the page says what is lost")
+    pair.server.start()
+    wait_for(lambda: actions(pager) == ["resolve", "trigger", "resolve"], "the resolution", 60)
+    pair.stand_by(pair.first)
+    hook.wait("the recovery", type="coordinator.recovered", store="state")
+
+
+@needs("netns", "root", "servers", seconds=20)
+def test_database_recovery_after_restart(lab: Lab) -> None:
+    """The coordinator is killed before it could store that it has reported the failure."""
+    server, hook = Postgresql(lab).start(), Receiver(lab)
+    c = coordinator_on(lab, server, wake_after="1h", channels=[hook.channel]).start(60)
+    server.crash()
+    fail_to_commit(c)
+    hook.wait("the event", type="coordinator.degraded", store="state")
+    wait_for(lambda: '"state":true' in read(os.path.join(c.dir, "database-page.json")), "the file to have it")
+    c.kill()
+    server.start()
+    c.start(60)
+    hook.wait("the recovery", type="coordinator.recovered", store="state")
