@@ -201,11 +201,12 @@ static json_t *monitor_of_operand(const char *word, json_t *options, char why[ME
 {
 	/* A full URL is the name too, which scripts rely on. */
 	json_t *monitor = url_is_http(word) ? json_pack("{s:s, s:s}", "name", word, "http", word)
-					    : list_read_target(word, why);
+					    : list_read_target(word, "", why);
 	bool is_ipv6 = strchr(word, ':') != strrchr(word, ':');
 
 	if (monitor && (url_is_http(word) || strchr(word, '.') || is_ipv6)) {
 		change_merge(monitor, options);
+		list_keep_port_check(monitor, word);
 		return monitor;
 	}
 	json_decref(monitor);
@@ -322,6 +323,8 @@ static json_t *monitor_of_row(
 	json_t *monitor = json_deep_copy(value_at(item, "monitor"));
 
 	change_merge(monitor, options);
+	if (json_object_size(options) > 0)
+		list_keep_port_check(monitor, NULL);
 	if (monitor_flags_check(cli, cli->args, monitor) == 0)
 		return monitor;
 	json_decref(monitor);

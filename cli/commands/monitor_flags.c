@@ -252,22 +252,31 @@ void monitor_flags_note_scheme(struct cli *cli, const char *typed, const char *t
 			cli, "'%s' is checked without TLS; for TLS, begin it with https://", typed);
 }
 
-/* The URL that TYPED would mean as an operand, or else TYPED itself, which the decoder then
- * validates. */
-static json_t *url_of(struct cli *cli, const char *typed)
+/*
+ * TYPED in the form of KIND, as a list with that type would read it; or else TYPED itself, which the
+ * decoder then validates. A scheme can add an option to MONITOR.
+ */
+static json_t *target_of_kind(struct cli *cli, int kind, const char *typed, json_t *monitor)
 {
-	if (url_has_scheme(typed))
-		return json_string(typed);
-	/* Without a path, HOST:PORT would be a TCP check. */
-	char why[MESSAGE_SIZE],
-		*with_path = mem_printf("%s%s", typed, strchr(typed, '/') ? "" : "/");
-	json_t *found = list_read_target(with_path, why),
-	       *url = json_string(value_text(found, "target", typed));
+	enum target_form form = check_traits(kind)->target;
+	char why[MESSAGE_SIZE];
 
-	monitor_flags_note_scheme(cli, typed, json_string_value(url));
+	if (form == TARGET_SCHEDULE || form == TARGET_PROGRAM ||
+		(form != TARGET_URL && !url_has_scheme(typed)))
+		return json_string(typed);
+	json_t *found = list_read_target(typed, check_kind_names[kind], why);
+	const char *text = value_text(found, "target", typed);
+	json_t *target = json_string(text);
+
+	if (!url_has_scheme(typed))
+		monitor_flags_note_scheme(cli, typed, text);
+	else if (!text_same(text, typed))
+		cli_note(cli, "'%s' is checked as %s", typed, text);
+	if (value_at(found, "request.tls"))
+		json_object_set_new(
+			member_or_add(monitor, "request", json_object), "tls", json_true());
 	json_decref(found);
-	free(with_path);
-	return url;
+	return target;
 }
 
 /* Sets the target under the name of its type (the short form). If an option of the check has the
@@ -280,8 +289,7 @@ static void set_target(struct cli *cli, const struct args *args, json_t *monitor
 		if (!target)
 			continue;
 		json_object_del(json_object_get(monitor, "request"), name);
-		json_object_set_new(monitor, name,
-			kind == CHECK_HTTP ? url_of(cli, target) : json_string(target));
+		json_object_set_new(monitor, name, target_of_kind(cli, kind, target, monitor));
 	}
 }
 

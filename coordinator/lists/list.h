@@ -53,8 +53,13 @@ json_t *list_parse(const char *text, const struct list_name_rules *rules);
 /*
  * Reads one typed target as a list reads that of a row. Returns a new monitor with a name, a type
  * and a target. Otherwise it returns NULL and a message in WHY, which is empty if TEXT does not
- * resemble a target.
+ * resemble a target. TYPE may be empty.
  */
-json_t *list_read_target(const char *text, char why[MESSAGE_SIZE]);
+json_t *list_read_target(const char *text, const char *type, char why[MESSAGE_SIZE]);
+/*
+ * Makes the HTTP check MONITOR a TCP check if it has options that only TCP has, and was TYPED as
+ * NAME:PORT. TYPED is NULL if it is not known.
+ */
+void list_keep_port_check(json_t *monitor, const char *typed);
 
 #endif

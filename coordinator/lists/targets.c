@@ -139,18 +139,26 @@ static int port_of_scheme(const struct url *url)
 										    : 0;
 }
 
+/* By convention, ports such as 8443 have TLS, and others such as 8080 do not. 0: there is no port. */
+static bool has_tls(int port)
+{
+	return port == 0 || port % 1000 == HTTPS_PORT;
+}
+
 /* In these two, PORT is that of the column or of the URL, or 0. */
 static char *as_url(const char *text, const struct url *url, int kind, int port)
 {
 	int usual = port_of_scheme(url);
+	bool is_websocket = url_part_is(url->scheme, "ws") || url_part_is(url->scheme, "wss");
+	bool keeps_scheme = usual && is_websocket == (kind == CHECK_WEBSOCKET);
 	char *out = NULL, *host;
 
-	if (usual && (url->port.at || port == 0 || port == usual))
+	if (keeps_scheme && (url->port.at || port == 0 || port == usual))
 		return mem_strdup(text);
-	if (usual) {
+	if (keeps_scheme) {
 		mem_append(&out, "%.*s", (int)(url->host_port.at - text), text);
 	} else {
-		usual = port == HTTP_PORT ? HTTP_PORT : HTTPS_PORT;
+		usual = usual ? usual : has_tls(port) ? HTTPS_PORT : HTTP_PORT;
 		mem_append(&out, "%s%s://", kind == CHECK_WEBSOCKET ? "ws" : "http",
 			usual == HTTPS_PORT ? "s" : "");
 	}
@@ -232,11 +240,8 @@ static char *by_form_alone(int kind, const char *text, const struct url *url)
 		return mem_copy(host, strcspn(host, "/"));
 	if (url->scheme.at)
 		return mem_strdup(text);
-	/* By convention, ports such as 8443 have TLS, and others such as 8080 do not. */
-	bool has_tls = url_port(url, HTTPS_PORT) % 1000 == HTTPS_PORT;
-
-	return mem_printf(
-		"%s://%s%s", has_tls ? "https" : "http", text, strchr(text, '/') ? "" : "/");
+	return mem_printf("%s://%s%s", has_tls(url_port(url, HTTPS_PORT)) ? "https" : "http", text,
+		strchr(text, '/') ? "" : "/");
 }
 
 static json_t *monitor_of(int kind, char *take_target, bool tls)
@@ -263,6 +268,27 @@ static bool is_usable(const char *text, const struct url *url, int kind)
 	return url->host.n > 0 && !url->scheme.at && !url->user.at && !strchr(text, ' ');
 }
 
+/* Whether URL is a name with a port of the web, and nothing else. A port check is up during a 502. */
+static bool is_site_with_port(const struct forms *f, const struct url *url)
+{
+	int port = url->port.at && !url->scheme.at && url->path.n == 0 ? url_port(url, 0) : 0;
+	char *host = mem_copy(url->host.at, url->host.n);
+	bool is_site = (port == HTTP_PORT || port == HTTPS_PORT) && !forms_match(f, FORM_IP, host);
+
+	free(host);
+	return is_site;
+}
+
+/* The name keeps the port, so that ports 80 and 443 of one host make two monitors. */
+static json_t *site_of(const char *text, const struct url *url)
+{
+	json_t *monitor =
+		monitor_of(CHECK_HTTP, as_url(text, url, CHECK_HTTP, url_port(url, 0)), false);
+
+	json_object_set_new(monitor, "name", json_string(text));
+	return monitor;
+}
+
 static json_t *read_narrow(const struct forms *f, const char *text, const char *type,
 	const char *port, char why[MESSAGE_SIZE])
 {
@@ -275,6 +301,11 @@ static json_t *read_narrow(const struct forms *f, const char *text, const char *
 		tr_format(why, MESSAGE_SIZE,
 			"the target contains an invisible character; type it again");
 		return NULL;
+	}
+	if (by_form == CHECK_TCP && !*type && is_site_with_port(f, &url)) {
+		if (read_port(port, &url, why) == -1)
+			return NULL;
+		return site_of(text, &url);
 	}
 	if (by_form != -1 && !*type && !*port)
 		return monitor_of(by_form, by_form_alone(by_form, text, &url), tls);
@@ -311,14 +342,36 @@ json_t *target_read(const struct forms *f, const char *text, const char *type, c
 	return monitor;
 }
 
-json_t *list_read_target(const char *text, char why[MESSAGE_SIZE])
+json_t *list_read_target(const char *text, const char *type, char why[MESSAGE_SIZE])
 {
 	struct forms *f = forms_new();
 	json_t *monitor = NULL;
 
 	*why = '\0';
-	if (target_is_possible(f, text) || target_is_mistyped(text, why))
-		monitor = target_read(f, text, "", "", why);
+	if (*type || target_is_possible(f, text) || target_is_mistyped(text, why))
+		monitor = target_read(f, text, type, "", why);
 	forms_free(f);
 	return monitor;
+}
+
+void list_keep_port_check(json_t *monitor, const char *typed)
+{
+	const struct url given = url_split(typed ? typed : ""),
+			 url = url_split(member_text_or_empty(monitor, "target"));
+	struct problems problems;
+
+	if (typed && (given.scheme.at || !given.port.at || given.path.n > 0))
+		return;
+	if (!text_same(member_text(monitor, "type"), "http") || !text_same(url.path.at, "/") ||
+		option_validate(monitor, &problems))
+		return;
+	char *target = as_host_port(&url, 0);
+	json_t *port_check = json_copy(monitor);
+
+	json_object_set_new(port_check, "type", json_string("tcp"));
+	json_object_set_new(port_check, "target", json_string(target));
+	if (option_validate(port_check, &problems))
+		json_object_update(monitor, port_check);
+	json_decref(port_check);
+	free(target);
 }

@@ -38,7 +38,8 @@ export function asType(target, type) {
   if (!/^[^\s.:]*[.:]\S*$/.test(target)) return target;
   const [, scheme = '', host = '', given, path = ''] =
     /^(?:(\w+):\/\/)?(?:[^/@]*@)?(\[.*?\]|[^:/?#]*)(?::(\d+))?(.*)/.exec(bracketed(target)) ?? [];
-  const isPlain = /^(http|ws)$/i.test(scheme),
+  // The rule for a missing scheme is that of lists/targets.c.
+  const isPlain = /^(http|ws)$/i.test(scheme) || (!/^(https|wss)$/i.test(scheme) && Number(given ?? 443) % 1000 !== 443),
     port = given ? `:${given}` : '',
     url = `${isPlain ? '' : 's'}://${host}${port}${path || '/'}`;
   /** @type {Record<string, string>} */
