@@ -270,6 +270,7 @@ static void *next_monitor(struct registry *r, const void *after)
 
 static void load_monitor(struct registry *r, void *take)
 {
+	monitor_migrate(take);
 	monitor_settle(take);
 	registry_insert_monitor(r, take);
 }

@@ -97,6 +97,12 @@ bool monitor_uses_tls(const struct monitor *m)
 	return false;
 }
 
+bool monitor_may_see_certificate(const struct monitor *m)
+{
+	return monitor_uses_tls(m) || m->type == CHECK_REDIRECT || m->type == CHECK_JOURNEY ||
+	       (m->type == CHECK_HTTP && m->expect->follow > 0);
+}
+
 static void check_tls_starts_once(
 	const struct monitor *m, const char *path, struct problems *problems)
 {

@@ -104,8 +104,8 @@ bool monitor_asks_for_tls(const json_t *request)
 	       dialogue_starts_tls(json_object_get(request, "dialogue"));
 }
 
-/* Whether MONITOR, as the user wrote it, uses TLS. monitor_uses_tls() is the equivalent for a
- * decoded monitor. */
+/* Whether MONITOR, as the user wrote it, may see a certificate. monitor_may_see_certificate() is the
+ * equivalent for a decoded monitor. */
 static bool watches_certificates(const json_t *monitor)
 {
 	switch (check_traits(kind_of(monitor))->tls) {
@@ -114,7 +114,9 @@ static bool watches_certificates(const json_t *monitor)
 	case TLS_WHEN_ASKED:
 		return monitor_asks_for_tls(json_object_get(monitor, "request"));
 	case TLS_BY_SCHEME:
-		return url_is_https(member_text_or_empty(monitor, "target"));
+		return url_is_https(member_text_or_empty(monitor, "target")) ||
+		       follow_is_on(monitor) || kind_of(monitor) == CHECK_REDIRECT ||
+		       kind_of(monitor) == CHECK_JOURNEY;
 	case TLS_ALWAYS:
 		return true;
 	}

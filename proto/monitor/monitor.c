@@ -111,6 +111,20 @@ void monitor_settle(struct monitor *m)
 		.undetermined_after_ms = UNSET};
 }
 
+static bool lacks_thresholds_behind_redirect(const struct monitor *m)
+{
+	const struct threshold_days *days = &m->expect->certificate_days;
+
+	return days->warning_days == UNSET && days->critical_days == UNSET && m->target &&
+	       !monitor_uses_tls(m) && monitor_may_see_certificate(m);
+}
+
+void monitor_migrate(struct monitor *m)
+{
+	if (lacks_thresholds_behind_redirect(m) && !m->expect->certificate_days_stated)
+		m->expect->certificate_days.warning_days = CERTIFICATE_WARNING;
+}
+
 int monitor_decode(const json_t *in, unsigned flags, const char *path, struct monitor *out,
 	struct problems *problems)
 {
@@ -135,7 +149,9 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 	}
 	if (people)
 		out->expect->certificate_days_stated =
-			stated && certificate_days_are_default(out->expect);
+			problems->total == total && stated &&
+			(certificate_days_are_default(out->expect) ||
+				lacks_thresholds_behind_redirect(out));
 	monitor_settle(out);
 	if (form != NULL)
 		rename_target(problems, before, path, form);
@@ -165,7 +181,7 @@ static void say_what_differs(json_t *monitor, const struct monitor *m, unsigned 
 		(inner = monitor_own_object(monitor, "quorum")) != NULL)
 		json_object_set_new(inner, "rounds", json_integer(m->quorum.rounds));
 	target_defaults_turn_off(monitor);
-	if (!monitor_uses_tls(m))
+	if (!monitor_may_see_certificate(m))
 		return;
 	inner = monitor_own_object(monitor, "expect");
 	ensure(inner != NULL);

@@ -87,6 +87,13 @@ void monitor_named_host(const struct monitor *m, char host[MONITOR_HOST_SIZE], i
 /* Whether a check of M uses TLS from the start, and so always sees a certificate. A redirect
  * from an http:// target may still lead to one later. */
 bool monitor_uses_tls(const struct monitor *m);
+/* Whether M uses TLS, or a redirect or a step may lead to it. */
+bool monitor_may_see_certificate(const struct monitor *m);
+/*
+ * Gives a stored M that begins with http:// the warning about its certificates, unless it has
+ * turned that off. Releases up to 0.10.0 stored no thresholds there. The critical one would page.
+ */
+void monitor_migrate(struct monitor *m);
 /* Like monitor_uses_tls() for a connection check, based on the undecoded REQUEST of a monitor. */
 bool monitor_asks_for_tls(const json_t *request);
 /* Returns the family of a literal address, which may be [IPv6]; FAMILY_AUTO if TEXT is not an

@@ -205,3 +205,31 @@ def test_target_defaults_editor(lab: Lab) -> None:
     press(browser, "Remove step 1")
     save(browser)
     equal(value(c, f"m{len(rows) - 1}"), [], "the dialogue without its last step")
+
+
+@needs("released")
+def test_certificates_behind_redirects(lab: Lab) -> None:
+    """A target that may lead to https gets the default thresholds. A stored one gets only the warning, until that is turned off."""
+    url, c = "http://a.test/", lab.coordinator()
+    monitors = {"follows": {"http": url, "expect": {"follow": True}}, "redirect": {"redirect": url},
+                "journey": {"journey": url, "steps": [{"name": "home"}]}, "stays": {"http": url, "expect": {"follow": False}}}
+
+    def add(prefix: str) -> None:
+        c.api.must("POST", "/api/v1/apply", {"monitors": [{"name": prefix + name, **monitor} for name, monitor in monitors.items()]})
+
+    def days(prefix: str) -> list[object]:
+        found = [c.api.must("GET", f"{MONITORS}/{prefix}{name}?effective=true")["expect"]["certificate_days"] for name in monitors]
+        return [{level: one[level] for level in ("warning", "critical") if one.get(level)} for one in found]
+
+    Released().run(c).start()
+    add("old-")
+    c.stop()
+    NOW.run(c).start()
+    add("new-")
+    equal(days("new-"), [{"warning": 21, "critical": 7}] * 3 + [{}], "new monitors")
+    equal(days("old-"), [{"warning": 21}] * 3 + [{}], "stored monitors")
+    c.api.must("PUT", f"{MONITORS}/old-redirect", {"name": "old-redirect", "redirect": url, "expect": {"certificate_days": {}}})
+    c.api.must("PUT", f"{MONITORS}/old-follows", c.api.must("GET", f"{MONITORS}/old-follows"))
+    c.stop()
+    c.start()
+    equal(days("old-"), [{"warning": 21}, {}, {"warning": 21}, {}], "after edits and a restart")

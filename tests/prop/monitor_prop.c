@@ -976,6 +976,9 @@ static void check_monitor(const struct monitor *m, unsigned encode_flags, unsign
 		bare.retargeted_wall_ms = UNSET;
 		bare.domain = UNSET;
 		bare.source = NULL;
+		/* People's form states that an http:// target has no thresholds. */
+		if (!monitor_uses_tls(m))
+			back.expect->certificate_days_stated = bare.expect->certificate_days_stated;
 	}
 	if (!same_object(&monitor_schema, &bare, &back)) {
 		char *text = json_dumps(json, JSON_INDENT(1));

@@ -188,12 +188,12 @@ static void people_are_told(void **state UNUSED)
 		SAID("http://localhost:%p/ --body-contains shop", 0, "UP "),
 		TOLD("http://localhost:%p/ --body-contains school", 2, "lacks \"school\"",
 			"a shop"),
-		TOLD("http://localhost:%p/up", 0, "status 200", "HOP  STATUS  URL"),
+		TOLD("http://localhost:%p/up", 1, "expires in 15 days", "HOP  STATUS  URL"),
 		SAID("http://localhost:%p/up --status 301", 0, "status 301"),
 		SAID("http://localhost:%p/up --no-follow", 0, "status 301"),
 		SAID("http://localhost:%p/up --follow=0", 0, "status 301"),
-		TOLD("http://localhost:%p/up --follow", 0, "status 200", "HOP  STATUS  URL"),
-		TOLD("http://localhost:%p/up --follow 3", 0,
+		TOLD("http://localhost:%p/up --follow", 1, "expires in 15 days", "HOP  STATUS  URL"),
+		TOLD("http://localhost:%p/up --follow 3", 1,
 			"2  200     https://localhost:", "15 days"),
 		TOLD("https://localhost:%s/", 1, "the certificate of localhost expires in 15 days",
 			"issuer       CN=Test CA"),
@@ -360,7 +360,7 @@ static void plugins_say_one_line(void **state UNUSED)
 			"QUORATE CRITICAL - 2 checks: 1 up, 0 warning, 1 down, 0 unknown | "
 			"'localhost:",
 			"::time'=0."),
-		SAID("redirect http://localhost:%p/up", 0, "REDIRECT OK - "),
+		SAID("redirect http://localhost:%p/up", 1, "REDIRECT WARNING - "),
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		char line[256];

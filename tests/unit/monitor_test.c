@@ -76,7 +76,7 @@ static void gives_defaults(void **state)
 	must_decode("{name: r, redirect: 'http://example.com/'}", &m);
 	assert_int_equal(m.expect->max_hops, 10);
 	assert_false(m.expect->allow_downgrade);
-	assert_int_equal(m.expect->certificate_days.warning_days, UNSET);
+	assert_int_equal(m.expect->certificate_days.warning_days, 21);
 	monitor_clear(&m);
 	must_decode("{name: p, ping: '2001:db8::1'}", &m);
 	assert_int_equal(m.request->packets, 5);

@@ -159,7 +159,11 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, s
   const others = [...options].filter(([path]) => !['type', 'target', 'organization', ...usual].includes(path));
   for (const [path] of others)
     if (valueAt(value, path) !== undefined || refusal.refused?.mistakes.some((x) => isWithin(x.path, path))) added.add(path);
-  const hasCertificate = options.has(CERTIFICATE) && (type === 'tls' || /^(https|wss):/i.test(value.target));
+  const hasCertificate =
+    options.has(CERTIFICATE) &&
+    (['tls', 'redirect', 'journey'].includes(type) ||
+      /^(https|wss):/i.test(value.target) ||
+      (type === 'http' && value.expect?.follow !== false));
 
   /** @param {string} path */
   const add = (path) => {
