@@ -157,6 +157,7 @@ void daemon_capabilities_cb(void *arg, struct capabilities *out)
 			engine_can_ping(d->engine, AF_INET) || engine_can_ping(d->engine, AF_INET6),
 		.tcp_traces = may_trace_by_tcp(d),
 		.compares = true,
+		.url_secrets = true,
 		.types = d->conf.types,
 		.methods = d->conf.methods,
 		.allow = d->conf.allow,

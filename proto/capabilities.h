@@ -16,6 +16,7 @@ struct capabilities {
 	bool ipv4, ipv6, icmp;
 	bool traces;                  /* supports traceroute by ICMP */
 	bool tcp_traces;              /* and by TCP */
+	bool url_secrets;             /* its release fills in {{secret:NAME}} */
 	bool compares;                /* its release supports expect.same */
 	struct strings types;         /* names of check kinds; none: all */
 	struct strings methods;       /* of HTTP; none: all */
@@ -36,8 +37,9 @@ extern const struct schema capabilities_schema;
 enum restriction {
 	RESTRICTION_NONE = 0,
 	RESTRICTION_ORGANIZATION,
-	RESTRICTION_AGE,  /* the probe's release does not support the type */
-	RESTRICTION_SAME, /* the probe's release does not support expect.same */
+	RESTRICTION_AGE,        /* the probe's release does not support the type */
+	RESTRICTION_URL_SECRET, /* the probe's release would request {{secret:NAME}} literally */
+	RESTRICTION_SAME,       /* the probe's release does not support expect.same */
 	RESTRICTION_TYPE,
 	RESTRICTION_METHOD,
 	RESTRICTION_INTERVAL,

@@ -12,6 +12,7 @@
 #include "proto/base/terminal.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
+#include "proto/base/url_keys.h"
 #include "proto/monitor/files.h"
 #include "proto/monitor/login_services.h"
 
@@ -159,13 +160,25 @@ static int add_file(struct cli *cli, const struct args *args, json_t *options, j
 }
 
 /* NAME is the operand, or NULL. */
+/* A full URL is the default name too, which scripts rely on. */
+static json_t *name_of_target(const char *target)
+{
+	char *name = url_keys_omit(target);
+	json_t *out = json_string(name);
+
+	free(name);
+	return out;
+}
+
 static int add(struct cli *cli, const struct args *args, const char *name, json_t *monitor,
 	json_t *created)
 {
 	const char *option = args_value(args, "name");
 
 	if (name && !option)
-		json_object_set_new(monitor, "name", json_string(name));
+		json_object_set_new(monitor, "name",
+			text_same(name, monitor_flags_target(monitor)) ? name_of_target(name)
+								       : json_string(name));
 	/* A target without a name is the operand, too: see aliases.h. */
 	else if (name && strcmp(name, option) != 0 &&
 		 !text_same(name, monitor_flags_target(monitor)))
@@ -175,7 +188,7 @@ static int add(struct cli *cli, const struct args *args, const char *name, json_
 	/* A schedule would not identify its job, and the arguments of a program may be secret. */
 	if (!name && !option && monitor_flags_target(monitor) && !args_has(args, "heartbeat") &&
 		!args_has(args, "program"))
-		json_object_set_new(monitor, "name", json_string(monitor_flags_target(monitor)));
+		json_object_set_new(monitor, "name", name_of_target(monitor_flags_target(monitor)));
 	if (monitor_flags_check(cli, args, monitor) == -1)
 		return CLI_USAGE;
 	return post(cli, monitor, NULL, created);
@@ -199,8 +212,8 @@ static bool describes_one(const struct args *args, const json_t *options)
 /* The monitor with OPTIONS that the operand WORD describes. Otherwise NULL, and WHY is empty if WORD can be a name. */
 static json_t *monitor_of_operand(const char *word, json_t *options, char why[MESSAGE_SIZE])
 {
-	/* A full URL is the name too, which scripts rely on. */
-	json_t *monitor = url_is_http(word) ? json_pack("{s:s, s:s}", "name", word, "http", word)
+	json_t *monitor = url_is_http(word) ? json_pack("{s:o, s:s}", "name", name_of_target(word),
+						      "http", word)
 					    : list_read_target(word, "", why);
 	bool is_ipv6 = strchr(word, ':') != strrchr(word, ':');
 

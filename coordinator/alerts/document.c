@@ -14,6 +14,8 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
+#include "proto/base/url_keys.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
 
@@ -38,6 +40,31 @@ static void set_part(const struct schema *schema, void *part, const json_t *valu
 	problems.n = problems.total = 0;
 	schema_release(schema, part);
 	ensure(schema_decode(schema, SCHEMA_WIRE, value, part, &problems) == 0);
+}
+
+/*
+ * MONITOR, which may be NULL, with its keys redacted; a new reference. A value that DOC has with its
+ * key, since 0.10.0 opened the alert, stays: Alertmanager identifies the alert by it.
+ */
+static json_t *monitor_without_keys(
+	const struct alert *doc, const json_t *monitor, const struct id *id)
+{
+	const char *name = member_text(monitor, "name"), *target = member_text(monitor, "target");
+	char *new_name = name && !text_same(name, doc->monitor.name)
+				 ? monitor_redacted_name(name, id)
+				 : NULL;
+	char *new_target =
+		target && !text_same(target, doc->monitor.target) ? url_keys_redact(target) : NULL;
+	json_t *out = (json_t *)(uintptr_t)monitor;
+
+	out = new_name || new_target ? json_copy(out) : json_incref(out);
+	if (new_name)
+		json_object_set_new(out, "name", json_string(new_name));
+	if (new_target)
+		json_object_set_new(out, "target", json_string(new_target));
+	free(new_name);
+	free(new_target);
+	return out;
 }
 
 static bool part_equals(const struct schema *schema, const void *part, const json_t *value)
@@ -245,7 +272,9 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 		doc->started_wall_ms = f->started_wall_ms;
 	doc->severity = f->severity;
 	doc->kind = f->kind;
-	set_part(&alert_monitor_schema, &doc->monitor, f->monitor);
+	json_t *monitor = monitor_without_keys(doc, f->monitor, &f->subject);
+	set_part(&alert_monitor_schema, &doc->monitor, monitor);
+	json_decref(monitor);
 	set_part(&alert_probe_schema, &doc->probe, f->probe);
 	set_part(&alert_objective_schema, &doc->objective, f->objective);
 	set_part(&alert_certificate_schema, &doc->certificate, f->certificate);
@@ -308,10 +337,21 @@ void alert_rename_monitor(struct open_alert *alert, const struct alert_condition
 	if (strcmp(doc->monitor.name, c->name) == 0)
 		return;
 	json_t *before = identity_of(doc);
+	char *redacted = monitor_redacted_name(c->name, &alert->subject);
 
-	mem_set(&doc->monitor.name, c->name);
+	mem_set(&doc->monitor.name, redacted ? redacted : c->name);
+	free(redacted);
 	record_superseded(doc, before);
 	json_decref(before);
+}
+
+static bool has_same_monitor(const struct alert *doc, const struct alert_facts *f)
+{
+	json_t *monitor = monitor_without_keys(doc, f->monitor, &f->subject);
+	bool same = part_equals(&alert_monitor_schema, &doc->monitor, monitor);
+
+	json_decref(monitor);
+	return same;
 }
 
 /*
@@ -331,7 +371,7 @@ static struct open_alert *update_evidence(struct alerts *a, const struct alert_f
 	}
 	if (!alert || (!has_new_reason(&alert->doc, f) &&
 			      recheck_timed_out == outage_facts_is_unchecked(&alert->doc) &&
-			      part_equals(&alert_monitor_schema, &alert->doc.monitor, f->monitor)))
+			      has_same_monitor(&alert->doc, f)))
 		return NULL;
 	alert_change_document(a, alert, f);
 	alert->fingerprint = 0; /* force a planner run: routes can match on the reason */

@@ -11,6 +11,7 @@
 #include "proto/base/nearest.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
+#include "proto/base/url_keys.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
 
@@ -246,13 +247,14 @@ static char *by_form_alone(int kind, const char *text, const struct url *url)
 
 static json_t *monitor_of(int kind, char *take_target, bool tls)
 {
-	const char *name = url_after_scheme(take_target);
+	char *name = url_keys_omit(url_after_scheme(take_target));
 	size_t n = strlen(name);
 	json_t *monitor = json_pack("{s:s, s:s, s:s%}", "type", check_kind_names[kind], "target",
 		take_target, "name", name, n - (n > 1 && name[n - 1] == '/'));
 
 	if (tls && kind == CHECK_GRPC)
 		json_object_set_new(monitor, "request", json_pack("{s:b}", "tls", true));
+	free(name);
 	free(take_target);
 	return monitor;
 }

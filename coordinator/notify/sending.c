@@ -7,6 +7,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/url_keys.h"
 
 #include <stdlib.h>
 #include <utlist.h>
@@ -46,11 +47,22 @@ void claims_free(struct notify *n)
 		claim_free(claim);
 }
 
+/* A memo is written for the recipients. A receiver that needs repeats identifies an alert by its
+ * monitor and labels; alerts/document.c has redacted that monitor if it could. */
+void message_redact_keys(const struct channel_type *type, json_t *message)
+{
+	static const char *const usual[] = {"memo", NULL}, *const identifying[] = {
+								   "monitor", "labels", NULL};
+
+	url_keys_redact_json(message, type->repeat_ms ? identifying : usual);
+}
+
 /* The message that QUEUE sends: its head, or the bundle that it leads. FROM_MEMORY: the database
  * does not know of it yet. */
 static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_memory)
 {
 	channel_view_apply(queue->channel, queue->message);
+	message_redact_keys(queue->channel->type, queue->message);
 	if (from_memory)
 		json_object_set_new(queue->message, "from_memory", json_true());
 	return (struct outgoing){.key = queue->bundle ? queue->bundle->key : due_newest(queue)->key,

@@ -10,6 +10,8 @@ const struct stored_field *stored_fields(void)
 		{STORE_ALERT_KIND, "observed.excerpt_public", SINCE_ANY},
 		{STORE_ALERT_KIND, "lacks_route", SINCE_ANY},
 		{STORE_NOTIFIED, "withheld_own_side", SINCE_ANY},
+		{STORE_MONITOR, "request.url_secrets", SINCE_0_11_0},
+		{STORE_PROBE, "announced.url_secrets", SINCE_ANY},
 		{STORE_MUTE, "own_side", SINCE_ANY},
 		{0},
 	};

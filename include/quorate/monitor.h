@@ -276,6 +276,7 @@ struct request {
 	bool verify;            /* verify certificates (their details are recorded either way) */
 	struct auth auth;
 	struct credential client_certificate; /* PEM: certificates and the private key */
+	struct pairs url_secrets;             /* those in the target, by the names that it has */
 	struct strings credential_hosts;      /* get credentials, besides the target's origin */
 	char *connect_to;                     /* host:port instead of the URL's; may be NULL */
 	char *proxy;                          /* a name in the probe's configuration; NULL: none */

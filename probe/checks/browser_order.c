@@ -5,6 +5,7 @@
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "proto/monitor/url_secrets.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -86,7 +87,10 @@ int browser_order_make(const struct monitor *m, enum browser_picture_wish pictur
 			.headers = copy_headers(&m->request->headers),
 			.allow_downgrade = m->expect->allow_downgrade,
 			.picture = (int)picture}};
-	if ((actions[0].url = page_url(NULL, m->target, why)) == NULL)
+	char *target = url_secrets_fill(m);
+	actions[0].url = page_url(NULL, target, why);
+	free(target);
+	if (actions[0].url == NULL)
 		return -1;
 	out->order.secret_origins = secret_origins(actions[0].url);
 	set_expectations(&actions[0], m->expect);

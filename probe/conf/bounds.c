@@ -78,6 +78,7 @@ enum restriction bounds_check(
 	char *names[PROXIES_MAX], *programs[PROGRAMS_MAX];
 	struct capabilities can = {.ipv4 = true,
 		.compares = true,
+		.url_secrets = true,
 		.ipv6 = true,
 		.icmp = true,
 		.types = conf->types,

@@ -9,6 +9,7 @@
 
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
+#include "proto/base/url_keys.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
 #include "quorate/limits.h"
@@ -161,11 +162,22 @@ static void add_login(struct needles *needles, const struct auth *auth)
 	free(login);
 }
 
+/* Only whole keys count, since such a parameter may also have an ordinary word. */
+static void add_url_keys(struct needles *needles, const char *url)
+{
+	struct url_key key;
+
+	for (; url && url_keys_find(url, &key); url = key.value.at + key.value.n)
+		if (key.value.n >= WHOLE_MIN)
+			add_needle(needles, key.value.at, key.value.n, key.value.n);
+}
+
 static void collect_all(
 	struct needles *needles, const struct monitor *m, const struct strings *learned)
 {
 	monitor_each_credential(m, "", collect, needles);
 	add_login(needles, &m->request->auth);
+	add_url_keys(needles, m->target);
 	for (size_t i = 0; i < learned->n; i++)
 		add_value(needles, learned->item[i]);
 }

@@ -15,6 +15,7 @@
 #include "probe/http/http_identity.h"
 #include "probe/engine/revocation.h"
 #include "probe/tls/tls_judge.h"
+#include "proto/monitor/url_secrets.h"
 #include "quorate/sentence.h"
 
 #include <stdio.h>
@@ -452,7 +453,7 @@ static const char *missing_secret(const struct job *job)
 	return missing;
 }
 
-/* Returns the normalized URL of the target, with the dates that it asks for. Most targets are normalized already, which is
+/* Returns the normalized URL of the target, with the secrets and dates that it asks for. Most targets are normalized already, which is
  * determined only once. */
 static char *target_url(struct job *job, const char **why)
 {
@@ -460,7 +461,9 @@ static char *target_url(struct job *job, const char **why)
 	*why = "";
 	if (job->is_normal)
 		return mem_strdup(target);
-	char *dated = date_text_has(target) ? date_text_fill(target, clock_wall_ms()) : NULL;
+	char *filled = date_text_has(target) ? url_secrets_fill(job->monitor) : NULL;
+	char *dated = filled ? date_text_fill(filled, clock_wall_ms()) : NULL;
+	free(filled);
 	char *url = http_url_normalize(NULL, dated != NULL ? dated : target, why);
 	job->is_normal = dated == NULL && url != NULL && strcmp(url, target) == 0;
 	free(dated);

@@ -7,6 +7,7 @@
 #include "proto/base/log.h"
 #include "proto/base/clock.h"
 #include "proto/base/log_long.h"
+#include "proto/base/url_keys.h"
 #include "proto/base/utf8.h"
 
 #include <errno.h>
@@ -107,6 +108,16 @@ static void vlog(enum log_level level, int error, const char *format, va_list ar
 		return;
 	n = start = start_line(line, room, level);
 	n += (size_t)vsnprintf(line + n, room - n, format, args);
+	char *redacted = url_keys_redact(line + start);
+	if (redacted) {
+		size_t length =
+			start + (size_t)snprintf(line + start, room - start, "%s", redacted);
+		/* A line that was cut stays so, since its quote has to be closed. */
+		if (n >= room && length < room)
+			memset(line + length, ' ', room - length);
+		n = n >= room ? n : length;
+		free(redacted);
+	}
 	if (error != 0 && n < room)
 		n += (size_t)snprintf(line + n, room - n, " errno=\"%s\"", strerror(error));
 	write_line(level, line, start, n < room ? n : close_quote(line, room - 2));

@@ -5,6 +5,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/url.h"
+#include "proto/monitor/follow.h"
 #include "proto/monitor/target_defaults.h"
 #include "quorate/certificate_days.h"
 #include "quorate/duration.h"

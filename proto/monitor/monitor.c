@@ -8,6 +8,7 @@
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
 #include "proto/monitor/target_defaults.h"
+#include "proto/monitor/url_secrets.h"
 #include "quorate/certificate_days.h"
 #include "quorate/duration.h"
 
@@ -144,8 +145,10 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 		if (people && out->type == CHECK_DNS)
 			dns_check_input(out, path, problems);
 		check_size(out, in, path, problems);
-		if (people)
+		if (people) {
 			journey_check_slots(out, path, problems);
+			url_secrets_derive(out, path, problems);
+		}
 	}
 	if (people)
 		out->expect->certificate_days_stated =

@@ -4,9 +4,13 @@
  * name one.
  */
 #include "proto/base/date_text.h"
+#include "proto/base/mem.h"
+#include "proto/base/url_keys.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
+#include "proto/monitor/url_secrets.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -52,12 +56,13 @@ static void note_credential(void *found, const struct credential_place *at)
 static bool query_may_have_credentials(const char *url)
 {
 	static const char *const words[] = {"key", "token", "secret", "pass", "auth", "sig"};
+	struct url_key key;
 	const char *query = url ? strchr(url, '?') : NULL;
 
 	for (size_t i = 0; query && i < ARRAY_LEN(words); i++)
 		if (strcasestr(query, words[i]))
 			return true;
-	return false;
+	return query && url_keys_find(query, &key);
 }
 
 bool monitor_may_send_credentials(const struct monitor *m)
@@ -89,10 +94,26 @@ static void warn(void *arg, const struct credential_place *at)
 
 void monitor_warn(const struct monitor *m, const char *path, struct problems *warnings)
 {
-	const char *problem = m->target ? date_text_problem(m->target) : NULL;
+	bool is_url = m->target && check_traits(m->type)->target == TARGET_URL;
+	char *url = is_url ? url_secrets_fill(m) : NULL;
+	const char *problem = url ? date_text_problem(url) : NULL;
+	struct url_key key;
 
 	monitor_each_credential(m, path, warn, warnings);
 	journey_warn_of_slots(m, path, warnings);
-	if (problem && check_traits(m->type)->target == TARGET_URL)
+	if (problem)
 		problems_add_at(warnings, path, "target", "%s", problem);
+	if (is_url && url_keys_find(m->target, &key))
+		problems_add_at(warnings, path, "target",
+			"this URL has a credential in plain text; store it with 'quorate secret set NAME', and write {{secret:NAME}} in its place");
+	free(url);
+}
+
+char *monitor_redacted_name(const char *name, const struct id *id)
+{
+	char *out = url_keys_redact(name), text[ID_TEXT_SIZE];
+
+	if (out)
+		mem_append(&out, " (%s)", id_format(id, text) + ID_TEXT_SIZE - 1 - 8);
+	return out;
 }

@@ -10,6 +10,7 @@
 #include "proto/monitor/domain.h"
 #include "proto/monitor/monitor_internal.h"
 #include "proto/monitor/same_rules.h"
+#include "proto/monitor/url_secrets.h"
 
 static int check_proxy(const void *value, const char **why)
 {
@@ -230,6 +231,8 @@ static const struct field request_fields[] = {
 		.sensitive = credential_headers, .variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET | OF_BROWSER,
 		.sparse_variants = OF_BROWSER, .check = headers_check,
 		.doc = "Request headers, sent as given."},
+	{.name = "url_secrets", .type = FIELD_CREDENTIALS, .offset = OF(url_secrets), .max = URL_SECRETS_MAX, .flags = FIELD_WIRE | FIELD_SPARSE,
+		.variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_WEBSOCKET | OF_BROWSER, .doc = "The secret for each `{{secret:NAME}}` in the target, by NAME."},
 	{.name = "body", .type = FIELD_CREDENTIAL, .offset = OF(body), .max = REQUEST_BODY_MAX_BYTES,
 		.variants = OF_HTTP, .doc = "Request body."},
 	{.name = "family", .type = FIELD_ENUM, .offset = OF(family), .names = address_family_names, .variants = OF_PROBED,

@@ -2,6 +2,7 @@
 /* Any text into url_split(): its parts and their delimiters are the text again, so nothing is dropped or read twice. */
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "proto/base/url_keys.h"
 
 #include <stdint.h>
 #include <stdlib.h>
@@ -42,6 +43,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	ensure(url.scheme.at == NULL ||
 		url_find_authority(text, SIZE_MAX) == url_after_scheme(text));
 	ensure(host_ends_in(text, text));
+	char *redacted = url_keys_redact(text), *name = url_keys_omit(text);
+	ensure(url_keys_find(text, &(struct url_key){0}) == (redacted != NULL));
+	ensure(!url_keys_find(name, &(struct url_key){0}));
+	free(name);
+	free(redacted);
 	free(text);
 	return 0;
 }

@@ -12,6 +12,7 @@
 #include <cmocka.h>
 
 #include "proto/base/pattern.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/schema/schema_internal.h"
 #include "proto/capabilities.h"
@@ -562,7 +563,8 @@ static void obey_verdict(struct monitor *m)
 	struct failures_policy *f = &e->failures;
 	const int64_t least_ms = FAILURE_INTERVALS_MIN * m->interval_ms;
 
-	e->certificate_days_stated = false; /* only the numbers of the default need it */
+	pairs_clear(&m->request->url_secrets); /* they follow from the target */
+	e->certificate_days_stated = false;    /* only the numbers of the default need it */
 	same_counts(&e->response_time, &e->connect_time);
 	same_counts(&e->rtt, &e->jitter);
 	calm_down(&e->certificate_days.counts_as, e->certificate_days.critical_days != UNSET);

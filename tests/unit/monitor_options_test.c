@@ -43,7 +43,7 @@ static void check_leaves(const struct schema *schema, const char *path)
 		const struct field *f = &schema->fields[i];
 		char inner[128];
 		snprintf(inner, sizeof(inner), "%s.%s", path, f->name);
-		if (f->flags & FIELD_OF_VERDICT) {
+		if (f->flags & (FIELD_OF_VERDICT | FIELD_WIRE)) {
 			if (monitor_options_name(options, inner))
 				fail_msg("%s is no option of a single check", inner);
 		} else if (f->type == FIELD_OBJECT) {

@@ -9,6 +9,7 @@
 #include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/url_keys.h"
 
 #include <event2/buffer.h>
 #include <event2/bufferevent.h>
@@ -212,13 +213,28 @@ static void send_body(
 	exchange_free(rq);
 }
 
+/* Only a key that may edit a monitor reads the keys in its URLs. Scripts and images have none. */
+static char *without_url_keys(const struct exchange *rq, const char *content_type, const char *text)
+{
+	bool is_document =
+		content_type && (strstr(content_type, "json") || strstr(content_type, "xml") ||
+					(strncmp(content_type, "text/", 5) == 0 &&
+						!strstr(content_type, "javascript")));
+
+	return rq->r.rights < ROLE_EDITOR && is_document ? url_keys_redact(text) : NULL;
+}
+
 void exchange_answer(struct exchange *rq, int status, const char *content_type, const char *text)
 {
 	struct evbuffer *body = evbuffer_new();
 
+	char *redacted = text ? without_url_keys(rq, content_type, text) : NULL;
+
 	ensure(body);
+	text = redacted ? redacted : text;
 	if (text)
 		evbuffer_add(body, text, strlen(text));
+	free(redacted);
 	send_body(rq, status, content_type, body);
 }
 
@@ -227,11 +243,18 @@ static void free_part(const void *data, size_t size UNUSED, void *arg UNUSED)
 	free((void *)(uintptr_t)data);
 }
 
-void exchange_add(struct evbuffer *to, struct buf *part)
+void exchange_add(
+	const struct exchange *rq, const char *content_type, struct evbuffer *to, struct buf *part)
 {
 	size_t size = part->size_bytes;
+	char *text = buf_take(part), *redacted = without_url_keys(rq, content_type, text);
 
-	ensure(evbuffer_add_reference(to, buf_take(part), size, free_part, NULL) == 0);
+	if (redacted) {
+		free(text);
+		text = redacted;
+		size = strlen(text);
+	}
+	ensure(evbuffer_add_reference(to, text, size, free_part, NULL) == 0);
 }
 
 void api_reply_parts(
@@ -241,7 +264,7 @@ void api_reply_parts(
 
 	ensure(body);
 	for (size_t i = 0; i < n; i++)
-		exchange_add(body, &parts[i]);
+		exchange_add(exchange_of(r), content_type, body, &parts[i]);
 	send_body(exchange_of(r), status, content_type, body);
 }
 

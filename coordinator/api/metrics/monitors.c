@@ -69,8 +69,11 @@ static void add_own_label(struct scrape *s, const struct pair *pair)
  * and its CHOSEN labels. */
 static void begin_identity(struct scrape *s, const struct monitor *m, const struct strings *chosen)
 {
+	char *redacted = monitor_redacted_name(m->name, &m->id);
+
 	begin_labels(s, 0);
-	add_label(s, "monitor=\"", m->name);
+	add_label(s, "monitor=\"", redacted ? redacted : m->name);
+	free(redacted);
 	if (strcmp(m->organization, ORGANIZATION_DEFAULT) != 0)
 		add_label(s, ",organization=\"", m->organization);
 	for (size_t i = 0; i < chosen->n; i++)

@@ -5,8 +5,16 @@
 
 const IP = /^(\d{1,3}\.){3}\d{1,3}$|^[0-9a-f]*:[0-9a-f:]*:[0-9a-f]*$/i;
 
-/** A name for a monitor that has none: its address without what all addresses have. @param {string} target */
-export const nameOf = (target) => target.replace(/^(https?|wss?):\/\//i, '').replace(/\/$/, '');
+// This covers at least the names of proto/base/url_keys.c.
+const KEY = /(?<=[?&])[\w.-]*(key|auth(orization)?|sig(nature)?|pass(word|wd)?|pwd|jwt|token|secret|credential)=(?!\{\{)[^&#]+&?/gi;
+
+/** A name for a monitor that has none: its address without keys, and without what all addresses have. @param {string} target */
+export const nameOf = (target) =>
+  target
+    .replace(/^(https?|wss?):\/\//i, '')
+    .replace(KEY, '')
+    .replace(/[?&]$/, '')
+    .replace(/\/$/, '');
 
 /** Whether the host of TARGET is a name, not an address. @param {string} target */
 export const isNamed = (target) => !IP.test(target) && !/^(\[|[\d.]+(?![\w.-]))/.test(nameOf(target));
