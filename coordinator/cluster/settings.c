@@ -6,6 +6,7 @@
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "quorate/id.h"
+#include "quorate/duration.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -4,8 +4,8 @@
 #include "proto/base/mem.h"
 #include "proto/base/url_keys.h"
 #include "proto/monitor/monitor.h"
+#include "proto/percent.h"
 
-#include <curl/curl.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -84,12 +84,11 @@ char *url_secrets_fill(const struct monitor *m)
 
 		if (!secret)
 			continue;
-		char *encoded = curl_easy_escape(NULL, secret->value ? secret->value : "", 0);
+		char *encoded = percent_encode(secret->value ? secret->value : "");
 
-		ensure(encoded);
 		mem_append(&out, "%.*s%s", (int)(name.at - strlen(SECRET_OPENING) - rest), rest,
 			encoded);
-		curl_free(encoded);
+		free(encoded);
 		rest = name.at + name.n + strlen(SECRET_CLOSING);
 	}
 	mem_append(&out, "%s", rest);
