@@ -126,7 +126,6 @@ static void print_page(struct cli *cli, const json_t *x)
 	print_headline(cli, x);
 	evidence_line(cli, "decision", value_text(x, "sentence", value_text(x, "decision", NULL)));
 	evidence_line(cli, "waking", value_text(x, "waking", NULL));
-	evidence_line(cli, "warning", value_text(x, "unfollowed_redirect.words", NULL));
 	first_verdict_warn_redirect(cli, x);
 	evidence_print_diagnosis(cli, x);
 	print_rule(cli, value_at(x, "rule"));

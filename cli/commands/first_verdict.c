@@ -75,8 +75,7 @@ static const char *followed_notice(const json_t *explanation)
 
 static void note_redirect(struct cli *cli, const json_t *explanation)
 {
-	const char *words =
-		value_text(explanation, "unfollowed_redirect.words", followed_notice(explanation));
+	const char *words = followed_notice(explanation);
 
 	if (words)
 		cli_note(cli, "%s: %s", value_text(explanation, "monitor.name", "?"), words);

@@ -455,9 +455,9 @@ static const struct shown explanation_shown[] = {{.name = "monitor"}, {.name = "
 	{.name = "mute"}, {.name = "holding", .make = own_holds}, {.name = "outlook"},
 	{.name = "without_news"}, {.name = "confirmation"}, {.name = "alerts"},
 	{.name = "closed_by_hand"}, {.name = "shared_places", .make = shared_places},
-	{.name = "tolerance_left"}, {.name = "unfollowed_redirect"}, {.name = "foreign_redirect"},
-	{.name = "insecure_redirect"}, {.name = "left_address"}, {.name = "regions"},
-	{.name = "changes", .make = own_changes}, {.name = "sentence", .make = sentence}, {0}};
+	{.name = "tolerance_left"}, {.name = "foreign_redirect"}, {.name = "insecure_redirect"},
+	{.name = "left_address"}, {.name = "regions"}, {.name = "changes", .make = own_changes},
+	{.name = "sentence", .make = sentence}, {0}};
 
 json_t *audience_explanation(const json_t *explanation)
 {

@@ -9,36 +9,6 @@
 #include <string.h>
 #include <strings.h>
 
-/* A monitor that does not accept status 200, or that expects a location, checks the redirect
- * itself. */
-static bool wants_page(const struct expect *expect)
-{
-	const struct header_rule *rule = expect->headers.item;
-
-	for (size_t i = 0; i < expect->headers.n; i++)
-		if (!rule[i].absent && strcasecmp(rule[i].name, "Location") == 0)
-			return false;
-	return status_set_is_empty(&expect->status) || status_set_has(&expect->status, 200);
-}
-
-static bool is_redirect(int status)
-{
-	return (status >= 301 && status <= 303) || status == 307 || status == 308;
-}
-
-static json_t *unfollowed(const struct monitor *m, const json_t *finding)
-{
-	int status = (int)json_integer_value(json_object_get(finding, "status"));
-
-	if (!is_redirect(status) || !wants_page(m->expect))
-		return NULL;
-	return json_pack("{s:i, s:o}", "status", status, "words",
-		json_sprintf(
-			"the target redirects (status %d), and the page behind the redirect is not checked; "
-			"to check it, set expect.follow: true (--follow)",
-			status));
-}
-
 /* An address, or a name such as "localhost", is a site of its own. */
 static const char *site_of(const char *host)
 {
@@ -138,12 +108,8 @@ static void add_first(json_t *out, const char *name, const struct monitor *m,
 void redirect_notice_add(json_t *out, const struct monitor *m, const json_t *findings)
 {
 	add_first(out, "left_address", m, findings, left_address);
-	if (m->type != CHECK_HTTP)
+	if (m->type != CHECK_HTTP || m->expect->follow <= 0)
 		return;
-	if (m->expect->follow > 0) {
-		add_first(out, "foreign_redirect", m, findings, foreign);
-		add_first(out, "insecure_redirect", m, findings, insecure);
-	} else {
-		add_first(out, "unfollowed_redirect", m, findings, unfollowed);
-	}
+	add_first(out, "foreign_redirect", m, findings, foreign);
+	add_first(out, "insecure_redirect", m, findings, insecure);
 }

@@ -12,7 +12,7 @@
 #include <jansson.h>
 
 /*
- * Sets "unfollowed_redirect" or "foreign_redirect" in OUT, unless the options of M show that the
+ * Sets "foreign_redirect" in OUT, unless the options of M show that the
  * redirect is intended. Sets "insecure_redirect" if a redirect from https to http was followed.
  * Sets "left_address" if one has led away from the address that M chose.
  * FINDINGS are the votes of an explanation, or the results of a trial.

@@ -9,34 +9,17 @@ from peers import Nginx, Site, certificates, server
 from test_dashboard_editor import ENTER, start
 from ui_editor import visit
 
-NOTE = "redirects (status 301), and the page behind the redirect is not checked; to check it, set expect.follow: true (--follow)"
 FOREIGN = "redirects to another site, so a page of 127.0.0.1 is checked instead"
-RULES = "location = /moved { return 301 /; } location = /parked { return 302 http://127.0.0.1:$server_port/; }"
+RULES = "location = /parked { return 302 http://127.0.0.1:$server_port/; }"
 
 
 @needs("peers", "slow", seconds=10)
 def test_first_verdict_notes(lab: Lab) -> None:
-    """`monitor add`, `monitor show` and `explain` say that a target redirects. The first also warns of a name that no probe may contact."""
-    site = Site(lab, rules="location = /moved { return 301 /; }")
+    """`monitor add` warns of a name that no probe may contact."""
     c = lab.coordinator().start()
     lab.regions(c, ["tokyo"])
-    probe = lab.probe(c, "tokyo-1", "tokyo", allow=["127.0.0.0/8", "::1"]).start()
-    lab.wait_connected(c, probe)
-    url = f"http://localhost:{site.port}/moved"
-    cases = {("--no-follow",): True, ("--status", "2xx", "--status", "3xx"): True, ("--no-follow", "--status", "200"): True, (): False,
-             ("--status", "301"): False}
-    for i, (options, noted) in enumerate(cases.items()):
-        name = f"{url}?{i}"
-        done = lab.cli(c, "monitor", "add", name, *options)
-        equal(done.returncode, 0, f"{options}: {done.stderr}")
-        id = c.api.items("/api/v1/monitors")[i]["id"]
-        texts = [done.stderr, *(lab.cli(c, *command.split(), id).stdout for command in ("monitor show", "explain", "explain --audience customer"))]
-        equal([NOTE in " ".join(text.split()) for text in texts], [noted] * 4, f"{options}: {texts}")
-
-    probe.stop()
-    c.api.must("DELETE", "/api/v1/probes/tokyo-1")
-    lab.wait_connected(c, lab.probe(c, "tokyo-2", "tokyo", allow=["192.0.2.0/24"]).start())
-    done = lab.cli(c, "monitor", "add", url)
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", allow=["192.0.2.0/24"]).start())
+    done = lab.cli(c, "monitor", "add", f"http://localhost:{free_port()}/")
     check(done.returncode == 0 and "'allow' in probe.yml" in done.stderr, f"{done.returncode}: {done.stdout}{done.stderr}")
 
 
@@ -56,7 +39,6 @@ def test_redirect_notices_in_scripts(lab: Lab) -> None:
     lab.regions(c, ["tokyo"])
     lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", allow=["127.0.0.0/8", "::1"]).start())
     # On a busy machine, a result can take longer than the command waits.
-    wait_for(lambda: NOTE in add("--http", url + "/moved", "--no-follow"), "the notice of an unfollowed redirect")
     wait_for(lambda: FOREIGN in add("--http", url + "/parked", "--follow"), "the notice of another site")
     wait_for(lambda: "foreign_redirect" in c.explain("m0"), "the result of the first monitor")
     for command in ("monitor show", "explain", "explain --audience customer"):
@@ -88,17 +70,11 @@ def test_typed_target_sees_as_visitor(lab: Lab) -> None:
 
 
 @needs("peers", "browser", "slow", seconds=20)
-def test_dashboard_unfollowed_redirect(lab: Lab) -> None:
-    """The page of a monitor says that the page behind its redirect is not checked, until the monitor follows it.
-    The live check of a new monitor says that it ends on another site."""
+def test_dashboard_foreign_redirect(lab: Lab) -> None:
+    """The live check of a new monitor says that it ends on another site."""
     site = Site(lab, rules=RULES)
     c, browser = start(lab)
     lab.trio(c)
-    id = lab.monitor(c, "shop", "http", site.url + "moved", expect={"follow": False})
-    visit(browser, f"/monitors/{id}")
-    browser.wait_text("main", "the page behind the redirect is not checked. To check it, set “Follow redirects” (expect.follow)", 60)
-    equal(lab.cli(c, "monitor", "set", id, "--follow").returncode, 0, "the status of monitor set")
-    browser.wait_run("the note to go", "return !document.querySelector('main').textContent.includes('behind the redirect')")
     visit(browser, "/new")
     browser.type("#what", f"http://localhost:{site.port}/parked{ENTER}")
     browser.wait_text(".trial", FOREIGN, 60)

@@ -13,12 +13,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define UNFOLLOWED "unfollowed_redirect"
-#define FOREIGN    "foreign_redirect"
-#define INSECURE   "insecure_redirect"
-#define HTTP       "'http':'https://example.com/'"
-#define STAY       HTTP ",'expect':{'follow':false}"
-#define FOLLOW     HTTP ",'expect':{'follow':true}"
+#define FOREIGN  "foreign_redirect"
+#define INSECURE "insecure_redirect"
+#define HTTP     "'http':'https://example.com/'"
+#define STAY     HTTP ",'expect':{'follow':false}"
+#define FOLLOW   HTTP ",'expect':{'follow':true}"
 #define CHAIN(first, last)                                                                         \
 	"'status':200,'hops':[{'url':'" first "'},{'url':'https://login.test/'},{'url':'" last "'}]"
 #define TO(url) CHAIN("https://example.com/", url)
@@ -27,12 +26,7 @@
 static const struct {
 	const char *monitor, *finding, *notice;
 } cases[] = {
-	{STAY, "'status':301", UNFOLLOWED},
-	{STAY, "'status':308,'fate':'counted'", UNFOLLOWED},
-	{STAY, "'status':301,'fate':'outdated'", ""},
-	{STAY, "'status':304", ""},
-	{HTTP ",'expect':{'status':[302]}", "'status':302", ""},
-	{HTTP ",'expect':{'headers':[{'name':'location','equals':'/en/'}]}", "'status':302", ""},
+	{STAY, "'status':301", ""},
 	{FOLLOW, TO("https://parking.example.net/?d=example.com"), FOREIGN},
 	{FOLLOW, TO("https://example.com.evil.test/"), FOREIGN},
 	{FOLLOW, TO("https://WWW.example.com.:8443/"), ""},

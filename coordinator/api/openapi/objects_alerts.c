@@ -309,7 +309,6 @@ OBJECT(second_opinions) = {
 	END};
 OBJECT(not_judged) = {{"not_judged", "[text]", "Names of probes."}, {"words", "text", NULL}, END};
 OBJECT(unproven) = {{"probes", "[text]", "Names of probes."}, {"words", "text", NULL}, END};
-OBJECT(unfollowed_redirect) = {{"status", "integer", "The status of the redirect."}, {"words", "text", NULL}, END};
 OBJECT(left_address) = {{"host", "text", "The host of the final URL."}, {"option", "text", "connect_to or addresses."}, {"words", "text", NULL}, END};
 OBJECT(insecure_redirect) = {{"host", "text", "The host that is requested without TLS."}, {"words", "text", NULL}, END};
 OBJECT(foreign_redirect) = {{"host", "text", "The host of the page that is checked."}, {"words", "text", NULL}, END};
@@ -342,7 +341,6 @@ OBJECT(explanation) = {
 	{"tolerance_left?", "tolerated", "The fault tolerance if those seats fail together."},
 	{"different_addresses?", "text", "For operators: says that the seats used different addresses of the target."},
 	{"address_remedy?", "text", "How to permit the address to which the target resolves; absent: no probe has refused it."},
-	{"unfollowed_redirect?", "unfollowed_redirect", "The redirect at which the checks stop; absent: there is none, or the monitor expects it."},
 	{"foreign_redirect?", "foreign_redirect", "Redirects end in another registrable domain; absent: they do not, or the monitor names that host."},
 	{"left_address?", "left_address", "A redirect leads away from the address that request.connect_to or request.addresses has chosen."},
 	{"insecure_redirect?", "insecure_redirect", "A redirect leads from https to http, and expect.allow_downgrade permits it."},
@@ -414,7 +412,7 @@ const struct object openapi_objects_alerts[] = {
 	PART(second_opinion), PART(compared), PART(agreement_finding), PART(agreement), PART(observed), PART(cause),
 	PART(faulty_probe), PART(past_act), PART(comment), PART(missed), PART(path_hop), PART(path),
 	PART(reported_error), PART(paths), PART(outage_regions), PART(observed_change), PART(picture), PART(expiring_certificate), PART(mass_flip), PART(waiting), PART(quarantined),
-	PART(second_opinions), PART(not_judged), PART(unproven), PART(unfollowed_redirect), PART(foreign_redirect), PART(insecure_redirect), PART(left_address),
+	PART(second_opinions), PART(not_judged), PART(unproven), PART(foreign_redirect), PART(insecure_redirect), PART(left_address),
 	PART(refusal), PART(burst),
 	PART(failures), PART(flapping), PART(learned_limit), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(reached_person), PART(shift),

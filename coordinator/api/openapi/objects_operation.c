@@ -257,7 +257,6 @@ OBJECT(trial) = {
 		"inactive: the monitor is paused or has no probes; confirming: a confirmation is running; no_rounds: it has rounds 0; "
 		"sends_data: its steps change the target; limited: a budget, or the target's rate limit, allows no extra checks; "
 		"long_interval: a result is worse than the state, and the interval is above a minute."},
-	{"unfollowed_redirect?", "unfollowed_redirect", "As in the explanation of a monitor."},
 	{"foreign_redirect?", "foreign_redirect", "As in the explanation of a monitor."},
 	{"left_address?", "left_address", "As in the explanation of a monitor."},
 	{"insecure_redirect?", "insecure_redirect", "As in the explanation of a monitor."},

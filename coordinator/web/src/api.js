@@ -100,7 +100,7 @@ export const get = (path) => send('GET', path);
 export async function getAll(path) {
   /** @type {ItemOf<P>[]} */
   const items = [];
-  for (let /** @type {string | null} */ url = path; url; ) {
+  for (let /** @type {string | null} */ url = path; url;) {
     const page = /** @type {List<ItemOf<P>>} */ (await get(url));
     items.push(...page.items);
     url = page.next_cursor && `${path}${path.includes('?') ? '&' : '?'}cursor=${encodeURIComponent(page.next_cursor)}`;

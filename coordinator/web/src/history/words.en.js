@@ -82,8 +82,6 @@ export default {
   beat_ago: '{at} ({time} ago)',
   beat_editors: 'The URL and the schedule of the job are shown to editors only.',
   vote_excluded: 'not counted: {why}',
-  redirect_unfollowed:
-    'The target redirects (status {status}), and the page behind the redirect is not checked. To check it, set “Follow redirects” (expect.follow).',
   redirect_foreign:
     'The target redirects to another site, so a page of {host} is checked instead. If that is intended, list the hosts that redirects may lead to in “Redirects to other hosts” (expect.foreign_hosts).',
   redirect_left:

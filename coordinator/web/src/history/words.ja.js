@@ -81,8 +81,6 @@ export default {
   beat_ago: '{at}（{time}前）',
   beat_editors: 'ジョブの URL と予定は editor 以上のロールにのみ表示されます。',
   vote_excluded: '集計対象外：{why}',
-  redirect_unfollowed:
-    '対象はリダイレクトを返しています（ステータス {status}）。リダイレクト先のページはチェックされていません。チェックするには「リダイレクトの追跡」（expect.follow）を設定してください。',
   redirect_foreign:
     '対象は別のサイトにリダイレクトするため、代わりに {host} のページをチェックしています。意図どおりであれば、「ほかのホストへのリダイレクト」（expect.foreign_hosts）にリダイレクト先のホストを列挙してください。',
   redirect_left:

@@ -5,9 +5,8 @@ import { Callout } from '../ui/callout.jsx';
 
 /** Says that the checks do not reach the page that was probably meant, or reach it through plain HTTP. @param {{ of: Explanation | Trial }} props */
 export function RedirectNotice({ of }) {
-  const { unfollowed_redirect: unfollowed, left_address: left, foreign_redirect: foreign, insecure_redirect: insecure } = of;
+  const { left_address: left, foreign_redirect: foreign, insecure_redirect: insecure } = of;
   if (left) return <Callout tone="degraded">{t('redirect_left', { host: left.host, option: left.option })}</Callout>;
-  if (unfollowed) return <Callout tone="degraded">{t('redirect_unfollowed', { status: unfollowed.status })}</Callout>;
   if (foreign) return <Callout tone="degraded">{t('redirect_foreign', { host: foreign.host })}</Callout>;
   return insecure ? <Callout tone="degraded">{t('redirect_insecure', { host: insecure.host })}</Callout> : null;
 }
