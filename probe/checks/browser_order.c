@@ -6,6 +6,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/monitor/url_secrets.h"
+#include "proto/percent.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -66,9 +67,11 @@ static struct strings secret_origins(const char *target)
 }
 
 /* Unlike a request, a page has its #fragment. The caller frees the result. NULL: see *WHY. */
-static char *page_url(const char *base, const char *url, const char **why)
+static char *page_url(const struct monitor *m, const char *base, const char *url, const char **why)
 {
-	char *plain = http_url_normalize(base, url, why);
+	char *filled = url_secrets_fill(m, url, percent_encode),
+	     *plain = http_url_normalize(base, filled, why);
+	mem_free_secret(filled);
 	char *whole = plain != NULL ? mem_printf("%s%s", plain, url + strcspn(url, "#")) : NULL;
 	free(plain);
 	return whole;
@@ -87,17 +90,14 @@ int browser_order_make(const struct monitor *m, enum browser_picture_wish pictur
 			.headers = copy_headers(&m->request->headers),
 			.allow_downgrade = m->expect->allow_downgrade,
 			.picture = (int)picture}};
-	char *target = url_secrets_fill(m);
-	actions[0].url = page_url(NULL, target, why);
-	free(target);
-	if (actions[0].url == NULL)
+	if ((actions[0].url = page_url(m, NULL, m->target, why)) == NULL)
 		return -1;
 	out->order.secret_origins = secret_origins(actions[0].url);
 	set_expectations(&actions[0], m->expect);
 	for (size_t i = 0; i < m->steps.n; i++) {
 		struct browser_action *a = &actions[i + 1];
 		if (steps[i].url != NULL &&
-			(a->url = page_url(actions[0].url, steps[i].url, why)) == NULL)
+			(a->url = page_url(m, actions[0].url, steps[i].url, why)) == NULL)
 			return -1;
 		a->optional = steps[i].optional;
 		set_fill(a, &steps[i].fill);

@@ -7,6 +7,8 @@
 #include "proto/base/slot.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/credential_hosts.h"
+#include "proto/monitor/url_secrets.h"
+#include "proto/percent.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,7 +48,9 @@ static enum reason make_url(struct journey_request *r, const struct monitor *m,
 	r->url_from_response = url_is_placeholder(step);
 	r->body_is_secret = step->json_secrets.n > 0 || step->body.secret != NULL ||
 			    has_secret_pair(&step->form);
-	char *filled = journey_fill_url(values, step->url != NULL ? step->url : target);
+	char *url = url_secrets_fill(m, step->url != NULL ? step->url : target, percent_encode);
+	char *filled = journey_fill_url(values, url);
+	mem_free_secret(url);
 	if (filled == NULL)
 		return too_long("the URL", detail);
 	r->url = http_url_normalize(target, filled, &why);

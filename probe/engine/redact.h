@@ -17,8 +17,8 @@
 
 /*
  * Hides the credentials of M in all texts of RESULT: values of secrets, of headers that usually
- * carry credentials, and a request body or a key in the target that comes back as a whole; and the texts that the check
- * has LEARNED. Texts keep within their limits.
+ * carry credentials, and a request body or a key in the target that comes back as a whole; and the
+ * texts that the check has LEARNED. Texts keep within their limits.
  */
 void redact_result(struct result *result, const struct monitor *m, const struct strings *learned);
 /* The same for *TEXT alone, which is replaced. */

@@ -16,6 +16,7 @@
 #include "probe/engine/revocation.h"
 #include "probe/tls/tls_judge.h"
 #include "proto/monitor/url_secrets.h"
+#include "proto/percent.h"
 #include "quorate/sentence.h"
 
 #include <stdio.h>
@@ -461,7 +462,9 @@ static char *target_url(struct job *job, const char **why)
 	*why = "";
 	if (job->is_normal)
 		return mem_strdup(target);
-	char *filled = date_text_has(target) ? url_secrets_fill(job->monitor) : NULL;
+	char *filled = date_text_has(target)
+			       ? url_secrets_fill(job->monitor, target, percent_encode)
+			       : NULL;
 	char *dated = filled ? date_text_fill(filled, clock_wall_ms()) : NULL;
 	free(filled);
 	char *url = http_url_normalize(NULL, dated != NULL ? dated : target, why);

@@ -105,8 +105,7 @@ bool monitor_asks_for_tls(const json_t *request)
 	       dialogue_starts_tls(json_object_get(request, "dialogue"));
 }
 
-/* Whether MONITOR, as the user wrote it, may see a certificate. monitor_may_see_certificate() is the
- * equivalent for a decoded monitor. */
+/* Like monitor_may_see_certificate(), for MONITOR as the user wrote it. */
 static bool watches_certificates(const json_t *monitor)
 {
 	switch (check_traits(kind_of(monitor))->tls) {

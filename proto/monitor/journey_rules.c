@@ -11,6 +11,7 @@
 #include "proto/base/url.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor_internal.h"
+#include "proto/monitor/url_secrets.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -165,7 +166,7 @@ static void check_text(const struct use *use, const char *field, const char *tex
 	struct slot slot;
 
 	while (text != NULL && slot_next(text, &slot)) {
-		if (!is_known(use->known, slot.name))
+		if (!is_known(use->known, slot.name) && !url_secrets_is_slot(field, slot.name))
 			problems_add_at(use->problems, use->path, field,
 				"no step before this one saves '%s'%s", slot.name,
 				nearest_hint(

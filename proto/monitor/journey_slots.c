@@ -12,6 +12,7 @@
 #include "proto/base/date_text.h"
 #include "proto/base/slot.h"
 #include "proto/monitor/monitor_internal.h"
+#include "proto/monitor/url_secrets.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -232,7 +233,8 @@ static void warn_of_text(
 			problems_add_at(s->problems, s->path, field,
 				"{{%s}} is plain text here; dates are replaced in the target and in journeys",
 				slot.name);
-		else if (s->m->type == CHECK_JOURNEY && !date && !is_saved(s, slot.name))
+		else if (s->m->type == CHECK_JOURNEY && !date && !is_saved(s, slot.name) &&
+			 !url_secrets_is_slot(field, slot.name))
 			problems_add_at(s->problems, s->path, field,
 				"{{%s}} is plain text here, since no step saves it", slot.name);
 	}

@@ -92,20 +92,28 @@ static void warn(void *arg, const struct credential_place *at)
 			"NAME', and write {secret: NAME} here");
 }
 
+static void warn_of_url_key(
+	const char *url, const char *path, const char *member, struct problems *warnings)
+{
+	if (url && url_keys_find(url, &(struct url_key){0}))
+		problems_add_at(warnings, path, member,
+			"this URL has a credential in plain text; store it with 'quorate secret set NAME', and write {{secret:NAME}} in its place");
+}
+
 void monitor_warn(const struct monitor *m, const char *path, struct problems *warnings)
 {
 	bool is_url = m->target && check_traits(m->type)->target == TARGET_URL;
-	char *url = is_url ? url_secrets_fill(m) : NULL;
+	char *url = is_url ? url_secrets_fill(m, m->target, mem_strdup) : NULL;
 	const char *problem = url ? date_text_problem(url) : NULL;
-	struct url_key key;
 
 	monitor_each_credential(m, path, warn, warnings);
 	journey_warn_of_slots(m, path, warnings);
 	if (problem)
 		problems_add_at(warnings, path, "target", "%s", problem);
-	if (is_url && url_keys_find(m->target, &key))
-		problems_add_at(warnings, path, "target",
-			"this URL has a credential in plain text; store it with 'quorate secret set NAME', and write {{secret:NAME}} in its place");
+	warn_of_url_key(is_url ? m->target : NULL, path, "target", warnings);
+	for (size_t i = 0; i < m->steps.n; i++)
+		warn_of_url_key(((const struct journey_step *)m->steps.item)[i].url, path, "steps",
+			warnings);
 	free(url);
 }
 
