@@ -260,6 +260,20 @@ static void warn_of_file(struct cli *cli, const char *word)
 			word);
 }
 
+/* Says how the operand WORD was read, if the user may have meant another check than MONITOR. */
+static void note_reading(struct cli *cli, const char *word, const json_t *monitor)
+{
+	const char *target = member_text(monitor, "target");
+	const struct url url = url_split(word);
+
+	if (url_is_http(target) && url.port.at && !url.scheme.at && url.path.n == 0)
+		cli_note(cli,
+			"'%s' is checked as %s; for a check of the port alone, write tcp://%s",
+			word, target, word);
+	else
+		monitor_flags_note_scheme(cli, word, target);
+}
+
 /* Appends to TARGETS the monitors of the operands, which are [NAME] TARGET or several targets. Sets *NAME if there is one. */
 static int read_operands(struct cli *cli, const struct args *args, json_t *options, json_t *targets,
 	const char **name)
@@ -281,8 +295,7 @@ static int read_operands(struct cli *cli, const struct args *args, json_t *optio
 
 		if (monitor) {
 			warn_of_file(cli, args->operand[i]);
-			monitor_flags_note_scheme(
-				cli, args->operand[i], member_text(monitor, "target"));
+			note_reading(cli, args->operand[i], monitor);
 			json_array_append_new(targets, monitor);
 			continue;
 		}

@@ -253,8 +253,8 @@ void monitor_flags_note_scheme(struct cli *cli, const char *typed, const char *t
 }
 
 /*
- * TYPED in the form of KIND, as a list with that type would read it; or else TYPED itself, which the
- * decoder then validates. A scheme can add an option to MONITOR.
+ * TYPED in the form of KIND, as a list with that type would read it; or else TYPED itself, which
+ * the decoder then validates. A scheme can add an option to MONITOR.
  */
 static json_t *target_of_kind(struct cli *cli, int kind, const char *typed, json_t *monitor)
 {

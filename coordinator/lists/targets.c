@@ -140,7 +140,7 @@ static int port_of_scheme(const struct url *url)
 										    : 0;
 }
 
-/* By convention, ports such as 8443 have TLS, and others such as 8080 do not. 0: there is no port. */
+/* By convention, ports such as 8443 have TLS, and others such as 8080 do not. 0: none. */
 static bool has_tls(int port)
 {
 	return port == 0 || port % 1000 == HTTPS_PORT;
@@ -270,7 +270,7 @@ static bool is_usable(const char *text, const struct url *url, int kind)
 	return url->host.n > 0 && !url->scheme.at && !url->user.at && !strchr(text, ' ');
 }
 
-/* Whether URL is a name with a port of the web, and nothing else. A port check is up during a 502. */
+/* Whether URL is only a name with a port of the web. A port check is up during a 502. */
 static bool is_site_with_port(const struct forms *f, const struct url *url)
 {
 	int port = url->port.at && !url->scheme.at && url->path.n == 0 ? url_port(url, 0) : 0;

@@ -141,6 +141,12 @@ def test_target_defaults_by_every_way(lab: Lab) -> None:
             equal(done.returncode, 0, f"{words}: {done.stderr}")
             equal(take(), expected, f"{typed} by {words}")
 
+    for words, kind, target, note in (("a.test:443", "http", SITE, "tcp://a.test:443"), ("a.test:80 --closed", "tcp", "a.test:80", ""),
+                                      ("--tcp https://a.test/x", "tcp", "a.test:443", "as a.test:443"), ("--redirect a.test", "redirect", SITE, "")):
+        done = lab.cli(c, "monitor", "add", "m", *words.split())
+        stored = take()
+        equal((stored["type"], stored["target"], note in done.stderr), (kind, target, True), words)
+
 
 @needs("released")
 def test_target_defaults_upgrade(lab: Lab) -> None:

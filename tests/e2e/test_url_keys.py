@@ -2,6 +2,7 @@
 """Keys in the query of a target: who may read them, and secrets in their place. The lab fails a test whose logs have one."""
 import json
 import secrets
+import subprocess
 
 from lab import Child, Lab, check, equal, stays, wait_for
 from needs import needs
@@ -36,6 +37,9 @@ def test_url_keys_are_redacted(lab: Lab) -> None:
     for i, words in enumerate(([f"{site.url}a?x=1&token={keys[0]}"], ["--http", f"{site.url}b?token={keys[0]}&x=1"])):
         made = json.loads(lab.cli(c, "-o", "json", "monitor", "add", *words).stdout)
         equal(made["name"], f"{site.url}{'ab'[i]}?x=1", "the default name")
+    lab.monitor(c, "a.test/?key=old", "http", "http://a.test/?key=old")  # as the previous release named such a row
+    lab.cli(c, "-o", "json", "monitor", "add", "--list", "-", input="http://a.test/?key=old\nhttp://b.test/?key=1\nhttp://b.test/?key=2\n")
+    equal(sorted(m["name"] for m in c.api.items(MONITORS) if ".test" in m["name"]), ["a.test/?key=old", "b.test", "b.test (2)"], "the rows of a list")
 
 
 @needs("netns", "released")
@@ -53,11 +57,17 @@ def test_url_secrets(lab: Lab) -> None:
     equal((made["target"], [w for w in made.get("warnings", []) if w["path"] == "target"]), (target, []), "the stored target")
     lab.wait_state(c, made["id"], "up")
     equal([vote["probe"] for vote in c.explain(made["id"])["votes"]], ["new"], "the voters")
+    steps = [{"name": "home"}, {"name": "health", "url": "/health?key={{secret:door}}"}]
+    journey = c.api.must("POST", MONITORS, {"name": "steps", "journey": site.url, "steps": steps, "interval": "1s", "quorum": {"seats": 1}})
+    lab.wait_state(c, journey["id"], "up")
+    c.api.must("DELETE", f"{MONITORS}/steps")
     check(value[4:] not in json.dumps(c.api.items(f"{MONITORS}/shop/results")), "results have the value")
     equal(c.api.call("DELETE", "/api/v1/secrets/door").status, 422, "the removal of the secret")
     c.api.must("PUT", "/api/v1/secrets/door", {"value": "another one"})
     lab.wait_state(c, made["id"], "down")
     c.stop()
+    said = subprocess.run([*c.argv[:1], "rollback", *c.argv[1:], "0.10.0"], env=lab.env, capture_output=True, text=True).stdout
+    check("shop: request.url_secrets" in said, f"the obstacle of a rollback: {said}")
     c.ends = (*c.ends, 1)
     Released().run(c)
     Child.start(c)
