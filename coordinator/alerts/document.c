@@ -43,8 +43,8 @@ static void set_part(const struct schema *schema, void *part, const json_t *valu
 }
 
 /*
- * MONITOR, which may be NULL, with its keys redacted; a new reference. A value that DOC has with its
- * key, since 0.10.0 opened the alert, stays: Alertmanager identifies the alert by it.
+ * MONITOR, which may be NULL, with its keys redacted; a new reference. A value that DOC has with
+ * its key, since 0.10.0 opened the alert, stays: Alertmanager identifies the alert by it.
  */
 static json_t *monitor_without_keys(
 	const struct alert *doc, const json_t *monitor, const struct id *id)

@@ -31,7 +31,7 @@ struct standby_page {
 	struct database_page page;
 	bool has_file;
 	struct asked_partner partners[LEASE_RUNS_MAX];
-	int64_t alone_at_ms; /* since when neither the database nor a partner responds; 0: one does */
+	int64_t alone_at_ms; /* since when no database or partner responds; 0: one does */
 	int64_t retry_at_ms;
 	struct id key;    /* of the recovery that is being sent */
 	json_t *progress; /* the same */

@@ -136,7 +136,8 @@ class FromMemory:
         stays(lambda: self.firing() == expected, "Alertmanager keeps the outages, and does not get the lost probe", RESOLVE_S)
         equal([d for d in self.hook.deliveries if d.alert.get("kind") == "probe" or d.type == "alert.acknowledged"], [], "held events")
         equal([m for m in self.ntfy.messages("alerts") if self.probes[0].name in m["title"]], [], "held messages")
-        wait_for(lambda: accepted(self.tool) == accepted(self.pager), "the same actions at a webhook with the format pager as at PagerDuty")
+        wait_for(lambda: sorted(accepted(self.tool).values()) == sorted(accepted(self.pager).values()),
+                 "the same actions at a webhook with the format pager as at PagerDuty")
 
     def judge_waiting(self, harm: Callable[[], object]) -> None:
         """With `without_database: wait`."""

@@ -27,7 +27,7 @@ def test_ansible_warnings(lab: Lab) -> None:
 
     monitor = lab.monitor(c, "shop", "http", shop.url)
     lab.wait_state(c, monitor, "up")
-    unrouted = "unrouted nobody would be notified of an outage of 1 monitor in default see quorate route explain MONITOR"
+    unrouted = "unrouted no route or channel is set up for an outage of 1 monitor in default see quorate route explain MONITOR"
     equal([w for w in warnings() if not w.startswith("margin ")], [unrouted], "the warnings about a monitor that is up")
     shop.down()
     lab.wait_state(c, monitor, "down")

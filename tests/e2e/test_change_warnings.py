@@ -27,14 +27,14 @@ ROWS: list[tuple[dict[str, Any], dict[str, Any], str | None]] = [
     ({}, {**ROUTED, "channels": [CHAT, PAGER], "routes": [{"name": "page", "labels": {"team": "web"}, "to": ["pager"]}, REST]}, None),
     ({}, {"monitors": [SHOP, {**SHOP, "name": "cart"}]}, r"no channel would be notified.*not yet.*'organizations' of a route.*Monitors \(2\)"),
     ({"channels": [CHAT]}, {"monitors": [SHOP], "routes": [{"name": "quiet", "services": ["shop"], "silent": True}, REST]}, None),
-    (WORKS, {"channels": [{**CHAT, "kinds": ["slow"]}]}, "notify nobody.*kinds must include down.*shop"),
-    (ROUTED, {"routes": [{"name": "rest", "to": ["chat"], "severities": ["warning"]}]}, "notify nobody.*severities critical.*shop"),
+    (WORKS, {"channels": [{**CHAT, "kinds": ["slow"]}]}, "filter out.*kinds must include down.*shop"),
+    (ROUTED, {"routes": [{"name": "rest", "to": ["chat"], "severities": ["warning"]}]}, "filter out.*severities critical.*shop"),
     (ROUTED, {"routes": [{**OFFICE, "name": "rest"}]}, "outside the hours.*shop"),
     (ROUTED, {"routes": [OFFICE]}, None),
     (ROUTED, {"routes": [{**SHIFTS[0], "name": "rest"}, *SHIFTS[1:]]}, None),
     (ROUTED, {"routes": [{**SHIFTS[0], "name": "rest"}, *SHIFTS[1:-1], {**SHIFTS[-1], "for": "1h"}]}, "outside the hours"),
     ({**WORKS, "routes": [{"name": "web", "services": ["shop"], "to": ["chat"]}]},
-     {"monitors": [{**SHOP, "name": "wiki", "service": "wiki"}]}, "no route matches"),
+     {"monitors": [{**SHOP, "name": "wiki", "service": "wiki"}]}, "no route would select"),
     (ROUTED, {"channels": [PAGER]}, "channel does not yet get alerts"),
     (ROUTED, {"rotas": [ROTA]}, "rota does not yet get alerts"),
     (ROUTED, {"routes": [{"name": "web", "labels": {"team": "wbe"}, "to": ["chat"]}]}, "has the label team=wbe"),
@@ -181,7 +181,7 @@ def test_apply_first_results(lab: Lab) -> None:
             {"name": "moved", "http": base + "/moved", "expect": {"follow": False}},
             {"name": "job", "heartbeat": "1h"}, {"name": "paused", "tcp": f"127.0.0.1:{free_port()}", "enabled": False}]
         text = apply(monitors)
-        lines = (r"admin: is down: status 401", r"typo: is down: .*wwww", r"nas: cannot be checked: .*192\.168\.77\.5", r"moved: .*--follow",
+        lines = (r"admin: is down: status 401", r"typo: is down: .*wwww", r"nas: cannot be checked: .*192\.168\.77\.5",
                  r"add \"192\.168\.77\.5\" to the list 'allow'", r"note: 1 monitor has no result yet")
         check(all(re.search(line, text) for line in lines) and len(text.splitlines()) == len(lines), text)
         equal(apply(monitors), "", "the same file again")

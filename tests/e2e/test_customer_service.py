@@ -34,7 +34,7 @@ def with_december(lab: Lab) -> Coordinator:
     c.api.must("PUT", f"{V1}/receivers/botan", {"senders": [SENDER]})
     write_december(c, {shop: [(BEGIN + n * DAY, BEGIN + n * DAY + HOUR, DOWN) for n in (2, 4, 6, 8)]})
     exclude(c, BEGIN + 2 * DAY - HOUR, "3h", "Power cut", organization="botan")
-    exclude(c, BEGIN + 4 * DAY, "1h", "Internal note")
+    exclude(c, BEGIN + 4 * DAY, "1h", "Internal note", organization="*")
     exclude(c, BEGIN + 6 * DAY + 600, "20m", "Rollback", organization="botan")
     exclude(c, BEGIN + 6 * DAY, "20m", "Release", organization="botan")
     return c
@@ -63,7 +63,7 @@ def test_customer_report_exclusions(lab: Lab) -> None:
     line = report["lines"][0]
     equal((report["outage_count"], report["excluded_outage_count"], line["seconds"]["down"], line["excluded_days"]), (4, 2, 5400, [3, 5]), "the figures")
     c.api.must("POST", f"{V1}/seals", {"organization": "botan", "month": "2026-12"})
-    exclude(c, BEGIN + 8 * DAY, "1h", "Late note")
+    exclude(c, BEGIN + 8 * DAY, "1h", "Late note", organization="*")
     sealed = december(c)
     equal(sealed["outages"], report["outages"], "the outages after a correction")
     check(sealed["lines"][0]["seal"]["corrections"][0]["internal"], "the provider's reason is marked as internal")

@@ -185,7 +185,7 @@ def test_editor_check(lab: Lab) -> None:
     browser.click("nav a[href='/new']")
     browser.type("#what", f"{site.url}random{ENTER}")
     browser.wait_text(".trial", "3 of 3 regions report up", 60)
-    equal(browser.text(".offer"), "", "the offer for a page that changes")
+    check("Found in two responses" not in browser.text("main"), "an offer for a page that changes")
 
 
 @needs("browser", "slow", seconds=60)

@@ -171,7 +171,7 @@ def test_export_omissions(lab: Lab) -> None:
     here.api.must("POST", f"{V1}/apply", {
         "monitors": [{"name": "shop", "organization": "acme", "http": "http://127.0.0.1:9/", "request": {"headers": {"Authorization": "Bearer hunter2"}}},
                      {"name": "job", "organization": "globex", "heartbeat": "1d"}],
-        "exclusions": [{"services": ["web"], "monitors": ["acme/shop", "globex/job"], "from": "2020-01-01T00:00:00Z", "for": "1h", "reason": "ours"}],
+        "exclusions": [{"organization": "*", "services": ["web"], "monitors": ["acme/shop", "globex/job"], "from": "2020-01-01T00:00:00Z", "for": "1h", "reason": "ours"}],
         "channels": [{"name": who, "slack": {"secret": "default/hook"}} for who in PEOPLE],
         "rotas": [{"name": "oncall", "members": ["ann"], "from": "2020-01-06"}]})
     here.api.must("POST", f"{V1}/rotas/oncall/feed")

@@ -22,16 +22,18 @@ def start_balancer(lab: Lab) -> str:
 def test_one_of_two_back_ends(lab: Lab) -> None:
     """One broken back end behind a round-robin balancer informs by default, also across a restart."""
     hook = Receiver(lab)
-    c = lab.coordinator(channels=[hook.channel]).start()
+    c = lab.coordinator(channels=[hook.channel], wake_after=None).start()
     lab.trio(c)
     # With this short interval, scheduled checks between the rounds can make two of three seats fail in both, which is an outage.
     monitor = lab.monitor(c, "shop", "http", start_balancer(lab), interval="3s", quorum={"down": 3, "up": 1})
 
     alert = hook.wait("the share of failures", 120, kind="failures").alert
     equal((alert["severity"], alert["reason"].get("unconfirmed")), ("warning", True), "an alert that only informs")
-    words = re.fullmatch(r"(\d+) of (\d+) checks failed in the last \w+: HTTP status 502; seen from (.+)", alert["reason"]["text"])
-    check(words is not None and int(words[1]) < int(words[2]) and set(words[3].split(", ")) <= set(REGIONS.values()),
-          f"the reason: {alert['reason']}")
+    text = alert["reason"]["text"]
+    # About half of the requests fail, which is where a partial outage begins.
+    share = re.fullmatch(r"\d\d % of requests failed from (all 3|\d of 3) regions: status 502", text)
+    words = re.fullmatch(r"(\d+) of (\d+) checks failed in the last \w+: HTTP status 502; seen from (.+)", text)
+    check(share or (words and int(words[1]) < int(words[2]) and set(words[3].split(", ")) <= set(REGIONS.values())), f"the reason: {alert['reason']}")
     check(c.explain(monitor)["failures"]["failed"] > 0, "explain has the failures")
 
     c.stop()

@@ -325,7 +325,7 @@ def test_selector_of_several_organizations(lab):
     equal(api.items(f"{V1}/maintenances"), [], "maintenances")
 
     shop("acme", "mail")
-    site.quorate("maintenance start --service mail --for 1h --announce Moving")
+    site.quorate("maintenance start --service mail --org acme --for 1h --announce Moving")
     shop("beta", "mail")
     for org in ("acme", "beta"):
         site.quorate(f"status-page add {org} --org {org} --component Mail=service:mail")
@@ -333,8 +333,8 @@ def test_selector_of_several_organizations(lab):
     wait_for(lambda: "Painting" in announced("beta") and announced("acme"), "the pages")
     equal((announced("acme"), announced("beta")), (["Moving"], ["Painting"]), "texts, after a second organization got the service")
 
-    for line, status in (("maintenance start --service shop --for 1h", 0), ("maintenance list", 0),
-                         ("report exclude --service shop --from 2026-01-01T00:00:00Z --for 1h --reason power", 0), ("report excluded", 0),
+    for line, status in (("maintenance start --service shop --org * --for 1h", 0), ("maintenance list", 0),
+                         ("report exclude --service shop --org * --from 2026-01-01T00:00:00Z --for 1h --reason power", 0), ("report excluded", 0),
                          ("objective add shop --service shop --target 99%", 0), ("status-page add all --component Shop=service:shop", 0),
                          ("monitor pause --service shop", 2), ("monitor pause --service shop --yes", 0)):
         check("acme, beta" in site.quorate(line, status=status), f"quorate {line} names both")

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from browser import Browser, fill, open_details, pick, press
-from lab import Coordinator, Lab, check, equal
+from lab import BUILD, Coordinator, Lab, check, equal
 from needs import needs
 from playbook import local
 from test_dashboard import log_in
@@ -17,7 +17,7 @@ from ui_notifications import open_settings, save, tick
 
 V1 = "/api/v1"
 # What says who made an object and when.
-CIRCUMSTANCES = {"id", "revision", "source", "since", "created_at", "changed_at", "by", "warnings", "url", "token"}
+CIRCUMSTANCES = {"id", "revision", "source", "since", "created_at", "changed_at", "by", "warnings", "url", "token", "standing"}
 RECEIVERS = ("channels", "groups", "routes", "rotas", "people")
 
 
@@ -77,8 +77,8 @@ ROWS = [
     Row("channels", {"name": "hook", "webhook": {"secret": "url"}}, "channel add hook 'webhook={secret: url}'"),
     Row("channels", {"name": "pager", "pagerduty": {"secret": "pager-pagerduty"}}, "channel add pager 'pagerduty={secret: pager-pagerduty}'",
         form("channels", "New channel", enter("Type", "pagerduty"), enter("Integration key", "c" * 32), enter("Name", "pager"), submit="Save")),
-    Row("groups", {"name": "team", "members": ["pager"]}, "group add team members=[pager]",
-        form("channels", "New group", enter("Name", "team"), select("Members", "pager"), submit="Save")),
+    Row("groups", {"name": "team", "members": ["pager"]}, "group add team pager",
+        form("routes", "New group", enter("Name", "team"), select("Members", "pager"), submit="Save")),
     Row("rotas", {"name": "duty", "members": ["pager"], "from": "2026-01-05"}, "rota add duty members=[pager] from=2026-01-05"),
     Row("routes", {"name": "night", "to": ["pager"], "every": ["day"], "at": "22:00", "for": "8h"}, "route add night to=[pager] every=[day] at=22:00 for=8h"),
 ]
@@ -90,8 +90,7 @@ def installation(lab: Lab, way: str) -> Coordinator:
     c.api.must("POST", f"{V1}/apply", {"organizations": [{"name": "default", "time_zone": "Asia/Tokyo"}],
                                        "monitors": [{"name": "base", "heartbeat": "30d", "service": "shop", "labels": {"env": "staging"}}]})
     c.api.must("PUT", f"{V1}/secrets/url", {"value": "https://127.0.0.1/hook"})
-    if way != "dashboard":
-        c.api.must("PUT", f"{V1}/secrets/pager-pagerduty", {"value": "c" * 32})
+    c.api.must("PUT", f"{V1}/secrets/pager-pagerduty", {"value": "c" * 32})
     return c
 
 
@@ -105,6 +104,8 @@ def stored(c: Coordinator, row: Row) -> dict[str, Any]:
     found, = (item for item in items if item.get(key) == row.body[key])
     if row.key == "monitors":
         found = c.api.must("GET", f"{V1}/monitors/{found['id']}?effective=true")
+    if "pagerduty" in found:  # the form names the secret itself
+        found["pagerduty"] = list(found["pagerduty"])
     return {name: value for name, value in found.items() if name not in CIRCUMSTANCES}
 
 
@@ -112,7 +113,7 @@ def by_api(lab: Lab) -> Coordinator:
     c = installation(lab, "api")
     for row in ROWS:
         if row.key in RECEIVERS:
-            c.api.must("PUT", f"{V1}/receivers/default", {row.key: [other.body for other in ROWS if other.key == row.key]})
+            c.api.must("PUT", f"{V1}/receivers/default", document([other for other in ROWS if other.key in RECEIVERS]))
         elif row.key == "status_pages":
             c.api.must("PUT", f"{path_of(row)}/{row.body['name']}", row.body)
         else:
@@ -157,7 +158,8 @@ def test_least_input_by_ansible(lab: Lab) -> None:
     rows = [row for row in ROWS if row.key == "monitors"]
     tasks = [("quorate.quorate.monitor", {**access(single), "name": row.body["name"], "type": kind, "target": target})
              for row in rows for kind, target in row.body.items() if kind != "name"]
-    results = local(lab, [("quorate.quorate.apply", {**access(applied), "objects": document(ROWS)}), *tasks])
+    results = local(lab, [{"quorate.quorate.apply": {**access(applied), "objects": document(ROWS)}, "environment": {"PATH": f"{BUILD}:{lab.env['PATH']}"}},
+                          *tasks])
     equal([result["msg"] for result in results if result.get("failed")], [], "failed tasks")
     compare(reference, applied, ROWS)
     compare(reference, single, rows)

@@ -99,7 +99,7 @@ def test_status_notifications(lab: Lab) -> None:
 
     equal((reach(), reach(key)), ((False, 3, ["acme", "nordwind"]), (False, 2, ["acme"])), "without a channel")
     said = lab.cli(coordinator, "status").stdout
-    check("nobody would be notified of an outage of 3 monitors in acme, nordwind" in said, said)
+    check("no route or channel is set up for an outage of 3 monitors in acme, nordwind" in said, said)
     must("PUT", f"{V1}/secrets/acme%2Fhook", {"value": hook.url})
     channels = [{"name": "hook", "webhook": {"secret": "acme/hook"}}]
     must("PUT", f"{V1}/receivers/acme", {"channels": channels})

@@ -94,7 +94,8 @@ def test_person_commands(lab: Lab) -> None:
     check("'yuki' cannot be removed" in refused and "rota cancel default/weekly yuki" in refused and "exceptions" not in refused, refused)
 
     lab.monitor(c, "shop", "http", site.url, expect={"body_contains": "absent"})
-    alert = wait_for(lambda: c.alerts(kind="down"), "the alert", 90)[0]
+    wait_for(lambda: "alert.escalated" in c.text(), "the page", 90)
+    alert = c.alerts(kind="down")[0]
     apply({"name": "yuki.mori", "formerly": ["yuki"], "sms": REACHED})
     equal(c.api.must("GET", "/api/v1/rotas/weekly")["on_call"]["who"], "yuki.mori", "who has the override")
     wait_for(lambda: [(r["channel"], r["at"]) for r in c.alerts(kind="down")[0]["receivers"]] == [("default/yuki.mori.sms", alert["receivers"][0]["at"])],

@@ -105,7 +105,8 @@ class SlowPager(Pager):
 def test_pager_added_during_resolve(lab: Lab) -> None:
     """The trigger of a new pager does not overtake the resolve of a removed one, which would end the incident of a lasting outage."""
     pager = SlowPager(lab, "old")
-    c = lab.coordinator(channels=[pager.channel]).start()
+    channel = {**pager.channel, "incidents": "per_alert"}  # so that both pagers have the same key
+    c = lab.coordinator(channels=[channel]).start()
     lab.wait_settled(c)
     open_alert(c, "shop")
     key, = wait_for(lambda: [k for k in pager.incidents() if not k.startswith("quorate-")], "the page", 60)
@@ -113,7 +114,7 @@ def test_pager_added_during_resolve(lab: Lab) -> None:
     pager.hold()
     reload(c, channels=[])
     wait_for(pager.holding.is_set, "the resolve")
-    reload(c, channels=[{**pager.channel, "name": "new"}])
+    reload(c, channels=[{**channel, "name": "new"}])
     wait_for(lambda: c.status()["outbox"]["pending"] == 2 or len(accepted(pager)[key]) > 1, "the next trigger")
     stays(lambda: accepted(pager)[key] == ["trigger"], "no request overtakes the resolve", 1.5)
     pager.released.set()

@@ -100,8 +100,8 @@ def test_selectors_in_files(lab):
                 ({"monitors": ["own"]}, False, both[1:], "only monitors of 'default'"),
                 ({"organization": "acme"}, False, both[:1], None),
                 ({"organization": "*"}, False, both, None),
-                ({"monitors": ["acme/orders"]}, False, both, "monitors of all organizations"),
-                ({}, True, both, "monitors of all organizations")):
+                ({"monitors": ["acme/orders"]}, False, both[:1], "only monitors of 'acme'"),
+                ({}, True, both[1:], "only monitors of 'default'")):
             written = {"services": ["db"], **selector, **more}
             if stored:
                 site.c.api.must("POST", f"{V1}/{kind}", written)

@@ -15,7 +15,7 @@ from ui_notifications import open_settings
 
 
 def channels(chat: Receiver, pager: Receiver) -> list[dict[str, str]]:
-    return [{"name": "chat", "slack": chat.url}, {"name": "pager", "pagerduty": "a" * 32, "events_url": pager.url}]
+    return [{"name": "chat", "slack": chat.url}, {"name": "pager", "pagerduty": "a" * 32, "events_url": pager.url, "incidents": "per_alert"}]
 
 
 def fail_job(c: Coordinator) -> str:
@@ -94,7 +94,7 @@ def test_waking_sentence(lab: Lab) -> None:
     equal(waking(c, shop, "?audience=customer"), "", "a text to pass on")
     says(shop, r"This will wake nobody through your own channels\.", key=key)
     lab.cli(c, "secret", "set", "acme/key", input="b" * 32 + "\n")
-    c.api.must("PUT", "/api/v1/receivers/acme", {"channels": [{"name": "duty", "pagerduty": {"secret": "acme/key"}, "events_url": pager.url}]})
+    c.api.must("PUT", "/api/v1/receivers/acme", {"channels": [{"name": "duty", "pagerduty": {"secret": "acme/key"}, "events_url": pager.url, "incidents": "per_alert"}]})
     says(shop, r"This will wake acme/duty in about \d+ minutes if nothing changes\.", key=key)
     lab.cli(c, "alert", "ack", case)
     says(shop, r"This will wake nobody, because the alert is acknowledged\.")
@@ -177,7 +177,7 @@ def test_dashboard_wake_after(lab: Lab) -> None:
     look(browser, "alert-woken")
 
     c.api.must("PUT", "/api/v1/secrets/key", {"value": "b" * 32})
-    c.api.must("PUT", "/api/v1/receivers/default", {"channels": [{"name": "duty", "pagerduty": {"secret": "key"}, "events_url": pager.url}]})
+    c.api.must("PUT", "/api/v1/receivers/default", {"channels": [{"name": "duty", "pagerduty": {"secret": "key"}, "events_url": pager.url, "incidents": "per_alert"}]})
     open_settings(browser, "routes")
     pick(browser, "Notify", "duty")
     open_details(browser, "Name and options")

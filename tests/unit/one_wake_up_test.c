@@ -448,7 +448,7 @@ static void a_digest_names_the_parent(void **state UNUSED)
 	assert_woken(1, "parent of mail");
 }
 
-static void by_default_an_incident_for_each_alert(void **state UNUSED)
+static void per_alert_has_an_incident_for_each_alert(void **state UNUSED)
 {
 	fail_server();
 	pass(80);
@@ -650,7 +650,7 @@ int main(void)
 		TEST(an_undone_acknowledgement_opens_the_incident_again,
 			PAGER ",\"incidents\":\"per_alert\",\"events_url\""),
 		TEST(a_digest_names_the_parent, TELEGRAM),
-		TEST(by_default_an_incident_for_each_alert,
+		TEST(per_alert_has_an_incident_for_each_alert,
 			PAGER ",\"incidents\":\"per_alert\",\"events_url\""),
 		TEST(an_incident_ends_with_its_last_alert, PER_CAUSE),
 		TEST(the_page_outlasts_the_first_alert, PER_CAUSE),

@@ -174,7 +174,7 @@ OBJECT(failing_channel) = {
 	END};
 OBJECT(reach) = {
 	{"has_channel", "boolean", "The caller has a channel, or the alerts of one of its monitors go to a channel of the operator."},
-	{"unrouted_monitors", "integer", "If one of these went down now, nobody would be notified. Paused monitors do not count."},
+	{"unrouted_monitors", "integer", "If one of these went down now, no route or channel would be set up for it. Paused monitors do not count."},
 	{"unrouted_organizations", "[text]", "The organizations of those monitors, at most 20."},
 	{"channel_warnings?", "[text]", "Warnings about the first channels whose receiver the address policy forbids, unless they are already failing."},
 	{"unknown_organizations?", "[text]", "Up to 20 warnings about channels of coordinator.yml that name an unknown organization. Only for keys of all organizations."},

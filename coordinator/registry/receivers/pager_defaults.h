@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The option `incidents` of an organization's pagers. A new one gets per_cause. To a stored one that
- * omits the option, per_alert applied when it was written, so every read states that.
+ * The option `incidents` of an organization's pagers. A new one gets per_cause. To a stored one
+ * that omits the option, per_alert applied when it was written, so every read states that.
  */
 #ifndef QUORATE_RECEIVERS_PAGER_DEFAULTS_H
 #define QUORATE_RECEIVERS_PAGER_DEFAULTS_H
