@@ -33,7 +33,7 @@ released: | build/deps/build
 # Node.js may come from elsewhere than Debian.
 build/applications/.done build/client/.done build/providers/.done build/oidc/.done: build/%/.done: tests/%/package-lock.json
 	$(Q)sh packaging/deps.sh nodejs npm && mkdir -p $(@D) && cp tests/$*/package.json $< $(@D)
-	$(Q)npm ci --prefix $(@D) --silent --ignore-scripts --no-audit --no-fund && touch $@
+	$(Q)npm ci --prefix $(@D) --engine-strict --loglevel=error --ignore-scripts --no-audit --no-fund >/dev/null && touch $@
 
 # The targets of browser checks, built with real frameworks.
 build/applications/site/react.js: build/applications/.done $(wildcard tests/applications/*.js tests/applications/*.jsx)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 // Reads a list of Adaptive Cards from standard input, and prints for each one the errors that Microsoft's library finds.
 const { readFileSync } = require("node:fs");
-const { AdaptiveCard, SerializationContext } = require("adaptivecards");
+// The main module of the package has imports that only a bundler resolves.
+const { AdaptiveCard, SerializationContext } = require("adaptivecards/dist/adaptivecards.js");
 
 /**
  * @param {object} document
