@@ -15,7 +15,7 @@
 ##
 ## tests/README.md lists the other targets: suites, simulations, benchmarks, images and releases.
 ## Missing libraries are installed with apt (and sudo) where apt exists, and are listed otherwise. WEB=0 leaves the dashboard out, and
-## needs no Node.js. SANITIZE=address (with undefined) or thread, and CC=clang, have build folders of their own. V=1 shows the commands.
+## needs no Node.js. SANITIZE=address (with undefined) or thread, and CC=clang-22, have build folders of their own. V=1 shows the commands.
 
 # This comes first, because the make of macOS cannot read the rest.
 DEB_BY_DOCKER := docker build -f packaging/containers/Containerfile --target deb --platform linux/amd64 \
@@ -34,8 +34,9 @@ export SANITIZE ?=
 export QUICK ?= $(if $(filter-out $(TEST_GOALS),$(MAKECMDGOALS)),,$(if $(TEST_GOALS),1))
 FLAVOR   := $(or $(SANITIZE),$(if $(QUICK),quick))
 export WEB ?= $(if $(TEST_GOALS),$(if $(filter e2e,$(TEST_GOALS)),1,0),1)
-CC       := $(if $(filter default,$(origin CC)),gcc,$(CC))
-BUILD    ?= build$(addprefix /,$(FLAVOR))$(if $(filter-out gcc,$(CC)),/$(notdir $(CC)))
+USUAL_CC := $(shell sh packaging/compiler.sh)
+CC       := $(if $(filter default,$(origin CC)),$(USUAL_CC),$(CC))
+BUILD    ?= build$(addprefix /,$(FLAVOR))$(if $(filter-out $(USUAL_CC),$(CC)),/$(notdir $(CC)))
 Q        := $(if $(V),,@)
 PROGRESS := $(if $(V)$(IN_SUITE),,yes)
 VERSION  := $(shell sh packaging/version.sh)
@@ -49,7 +50,7 @@ endif
 
 PKGS := nanomsg libcurl libcares libssl libcrypto jansson libevent libevent_openssl libevent_pthreads sqlite3 yaml-0.1 libpcre2-8 \
 	zlib libsystemd glib-2.0 libidn2 libpsl libbrotlidec libzstd
-PACKAGES_build := gcc libc6-dev pkg-config libnanomsg-dev libcurl4-openssl-dev libc-ares-dev libssl-dev libjansson-dev libevent-dev \
+PACKAGES_build := gcc $(filter clang-22,$(CC)) libc6-dev pkg-config libnanomsg-dev libcurl4-openssl-dev libc-ares-dev libssl-dev libjansson-dev libevent-dev \
 	libsqlite3-dev libyaml-dev libpcre2-dev zlib1g-dev uthash-dev libsystemd-dev libglib2.0-dev libpq-dev libidn2-dev libbrotli-dev \
 	libzstd-dev libpsl-dev ca-certificates tzdata
 PACKAGES_demo := python3 openssl
@@ -70,7 +71,7 @@ FORTIFY := $(if $(findstring _FORTIFY_SOURCE,$(CPPFLAGS) $(CFLAGS)),,-D_FORTIFY_
 # replace a function for the other sources of its group.
 HARDEN := -fPIC $(if $(UNITY),,-fno-semantic-interposition) $(if $(FLAVOR),,-fstack-protector-strong $(FORTIFY))
 CFLAGS ?= $(if $(FLAVOR),$(if $(UNITY),-O0,$(if $(filter address,$(SANITIZE)),-Og,-O1)) -g1 -pipe,-O2 -g)
-ALL_CFLAGS  = -std=c11 -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(strip $(CPPFLAGS) $(CFLAGS)) $(SAN) $(PKG_CFLAGS)
+ALL_CFLAGS  = -std=c23 -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(strip $(CPPFLAGS) $(CFLAGS)) $(SAN) $(PKG_CFLAGS)
 ALL_LDFLAGS = -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(FLAVOR),$(shell command -v ld.gold),-fuse-ld=gold) $(LDFLAGS)
 
 SRC_proto       := $(wildcard proto/*/*.c proto/*.c)
@@ -111,6 +112,7 @@ include $(BUILD)/pkg.mk
 endif
 $(BUILD)/unity.mk: | build/deps/demo
 $(BUILD)/pkg.mk: Makefile | build/deps/build
+	@sh packaging/compiler.sh --check $(CC)
 	@mkdir -p $(@D)
 	@printf 'PKG_CFLAGS := %s\nPKG_LIBS := %s\nLIBPQ_CFLAGS := %s\n' "$$(pkg-config --cflags $(PKGS))" "$$(pkg-config --libs $(PKGS))" \
 		"$$(pkg-config --cflags libpq)" >$@
@@ -145,10 +147,6 @@ $(BUILD)/quorate-probe: $(call obj,probe/main.c) $(call lib,probe proto)
 	$(call link,$^)
 $(BUILD)/quorate-browser: $(call obj,probe/browser/main.c) $(call lib,browser proto)
 	$(call link,$^)
-$(call obj,probe/browser/page.c): probe/browser/page.js
-$(call obj,coordinator/statuspages/assets.c): $(wildcard coordinator/statuspages/assets/*)
-# These embed their files by top-level asm, whose symbols link-time optimization does not see.
-$(call obj,probe/browser/page.c coordinator/statuspages/assets.c): OWN_CFLAGS = -fno-lto
 $(BUILD)/quorate: $(call obj,$(SRC_quorate)) $(call lib,cli core proto)
 	$(call link,$^)
 

@@ -1,9 +1,9 @@
 # The unit tests, the simulations, the suites and the linters. tests/README.md describes the targets.
 
 PACKAGES_check := $(PACKAGES_demo) libcmocka-dev python3-jsonschema python3-fastjsonschema python3-yaml curl xz-utils systemd cmark
-PACKAGES_lint  := clang clang-format clang-tidy shellcheck mypy python3-typeshed python3-flake8 python3-icalendar man-db ansible-core ansible-lint \
+PACKAGES_lint  := clang-22 clang-format clang-tidy-22 shellcheck mypy python3-typeshed python3-flake8 python3-icalendar man-db ansible-core ansible-lint \
 	$(PACKAGES_check)
-PACKAGES_fuzz  := clang libclang-rt-dev
+PACKAGES_fuzz  := clang-22 libclang-rt-22-dev
 PACKAGES_coverage := gcovr
 
 # A test program that needs more than `make check` provides says so in a line of its head: "// needs: namespaces".
@@ -105,7 +105,7 @@ fuzz-replay: $(FUZZ) | $(SHARED)
 		if bash tests/runner/brief.sh $${t##*/} $(LIMIT) $$t tests/fuzz/corpus/$${t##*/fuzz_}; then passed=$$((passed + 1)); else failed=$$((failed + 1)); fi; \
 	done; echo "$$passed passed, $$failed failed"; [ $$failed = 0 ]
 fuzz: | build/deps/fuzz
-	+$(Q)$(MAKE) CC=clang SANITIZE=fuzzer fuzz-run
+	+$(Q)$(MAKE) CC=clang-22 SANITIZE=fuzzer fuzz-run
 fuzz-run: $(if $(T),$(BUILD)/tests/$(T),$(FUZZ))
 	$(Q)sh tests/fuzz/run.sh $(or $(FUZZ_SECONDS),60) $^
 # These three are meant for a build without SANITIZE.
@@ -147,7 +147,7 @@ check-source-stage:
 
 # The arguments of make for each part of check-all. The parts exist because a hosted job ends after six hours.
 ALL_code   := "check SANITIZE=address" check-e2e check-services "check-histories SANITIZE=address" "lint LINT_NODES=225000" \
-	"CC=clang CI=true all test-programs" cluster-mutants fuzz \
+	"CC=clang-22 CI=true all test-programs" cluster-mutants fuzz \
 	$(foreach set,debian-13 ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)")
 ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static \
 	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker e2e-candidate check-workflows check-chroot check-source-stage \

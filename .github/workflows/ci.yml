@@ -1,4 +1,4 @@
-# Each job prepares a Debian 12 container and calls .ci/run, so that it can be repeated on any machine.
+# Each job prepares a Debian container and calls .ci/run, so that it can be repeated on any machine.
 name: CI
 
 on:
@@ -17,13 +17,17 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     # Without privileges, the container allows no namespaces.
-    container: debian:12
+    container: ${{ matrix.image }}
     strategy:
       fail-fast: false
       matrix:
-        cc: [gcc, clang]
+        include:
+          - {image: "gcc:16", cc: gcc}
+          - {image: "debian:12", cc: clang-22}
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make clang libclang-rt-dev
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - if: matrix.cc != 'gcc'
+        run: apt-get install -y --no-install-recommends clang-22 libclang-rt-22-dev
       - uses: actions/checkout@v6
       - run: make deps && make clean && useradd --create-home tester && chown -R tester .
       - run: runuser -u tester -- env CC=${{ matrix.cc }} .ci/run check

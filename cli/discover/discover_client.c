@@ -49,7 +49,7 @@ static void move_error_message(struct discover_client *api, char why[DISCOVER_WH
 	error_text = api->error_text +
 		     (strncmp(api->error_text, name, strlen(name)) == 0 ? strlen(name) : 0);
 	snprintf(why, DISCOVER_WHY_SIZE, "%.*s", (int)strcspn(error_text, "\n"), error_text);
-	rewind(api->words);
+	ensure(fseek(api->words, 0, SEEK_SET) == 0); /* the stream is in memory */
 }
 
 static void wait_before(int try)

@@ -87,7 +87,7 @@ static const char *read_item(const char *at, json_t *out)
 		json_object_set_new(out, "host", json_stringn(copy + 1, (size_t)(key - copy - 1)));
 		json_object_set_new(out, "key", json_stringn(key + 1, (size_t)(end - key - 1)));
 	}
-	at = json_object_get(out, "key") ? at + (end - copy) : NULL;
+	at = end && end > key + 1 ? at + (end - copy) : NULL;
 	free(copy);
 	return at;
 }

@@ -227,9 +227,10 @@ static void append_why(struct buf *words, const struct evidence *e)
 		[ALERT_OBJECTIVE] = why_objective,
 	};
 	enum alert_kind kind = e->kind;
+	auto append_own = own[kind];
 
-	if (own[kind])
-		own[kind](words, e);
+	if (append_own)
+		append_own(words, e);
 	/* That needs no quorum. */
 	else if (alert_traits(kind)->crosses_limit && kind != ALERT_CERTIFICATE)
 		why_threshold(words, e);

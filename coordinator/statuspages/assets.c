@@ -7,15 +7,15 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-__asm__(".pushsection .rodata\n"
-	"status_style: .incbin \"coordinator/statuspages/assets/page.css\"\n"
-	".incbin \"coordinator/statuspages/assets/incidents.css\"\n"
-	".byte 0\n"
-	"status_script: .incbin \"coordinator/statuspages/assets/page.js\"\n"
-	".byte 0\n"
-	".popsection");
-extern const char status_style[] __attribute__((visibility("hidden")));
-extern const char status_script[] __attribute__((visibility("hidden")));
+// clang-format off
+static const char status_style[] = {
+#embed "assets/page.css" suffix(,)
+#embed "assets/incidents.css" suffix(, 0)
+};
+static const char status_script[] = {
+#embed "assets/page.js" suffix(, 0)
+};
+// clang-format on
 
 void assets_write_style(struct buf *out, const struct view *v)
 {

@@ -2,7 +2,7 @@
 
 STATIC_OPTIMIZE ?= -O2
 STATIC_ARCHES ?= amd64 arm64 armhf
-PACKAGES_static := $(PACKAGES_demo) cmake dpkg-dev xz-utils
+PACKAGES_static := $(PACKAGES_demo) clang-22 cmake dpkg-dev xz-utils
 PACKAGES_static-amd64 := $(if $(filter x86_64,$(shell uname -m)),gcc,gcc-x86-64-linux-gnu)
 PACKAGES_static-arm64 := $(if $(filter aarch64,$(shell uname -m)),gcc,gcc-aarch64-linux-gnu)
 PACKAGES_static-armhf := gcc-arm-linux-gnueabihf
@@ -21,7 +21,7 @@ static_names = quorate-probe $(if $(filter armhf,$(ARCH)),,quorate-coordinator q
 static: | build/deps/static $$(if $$(triplet_$$(ARCH)),build/deps/static-$$(ARCH))
 	$(if $(triplet_$(ARCH)),,$(error ARCH=$(ARCH) is not supported; accepted: amd64, arm64, armhf))
 	$(Q)sh packaging/static/libraries.sh $(ARCH)
-	+$(Q)$(MAKE) static-programs ARCH=$(ARCH) SANITIZE= QUICK= BUILD=$(static_dir) CC="$(triplet_$(ARCH))-gcc --sysroot=$(static_root)" \
+	+$(Q)$(MAKE) static-programs ARCH=$(ARCH) SANITIZE= QUICK= BUILD=$(static_dir) CC="$$(sh packaging/compiler.sh $(triplet_$(ARCH))) --sysroot=$(static_root)" \
 		PKG_CFLAGS="-isystem $(static_dir)/include -isystem $(static_root)/usr/include/$(triplet_$(ARCH)) -isystem $(static_root)/usr/include \
 			-isystem $(static_root)/usr/include/glib-2.0 -isystem $(static_archives)/glib-2.0/include" \
 		CFLAGS="$(STATIC_OPTIMIZE) -ffunction-sections -D_FILE_OFFSET_BITS=64 -DSD_JOURNAL_SUPPRESS_LOCATION= -ffile-prefix-map=$(CURDIR)/="

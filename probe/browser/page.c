@@ -11,11 +11,11 @@
 #define WIDTH  1280
 #define HEIGHT 720
 
-__asm__(".pushsection .rodata\n"
-	"page_script: .incbin \"probe/browser/page.js\"\n"
-	".byte 0\n"
-	".popsection");
-extern const char page_script[] __attribute__((visibility("hidden")));
+// clang-format off
+static const char page_script[] = {
+#embed "page.js" suffix(, 0)
+};
+// clang-format on
 
 /* Returns a copy of the string at PATH in TAKE, or NULL. Releases TAKE. */
 static char *extract_text(json_t *take, const char *path)

@@ -416,6 +416,7 @@ static void query_next_server(void *arg)
 		conclude(q, REASON_DNS_TIMEOUT);
 		return;
 	}
+	ensure(config->n_servers > 0);
 	while ((q->failed >> q->turn % config->n_servers & 1) != 0)
 		q->turn++;
 	for (int round = q->turn / config->n_servers; round > 0 && ms < REPEAT_MAX_MS; round--)

@@ -15,7 +15,7 @@ $(BUILD)/tests/outages: $(call obj,$(wildcard tests/outages/*.c)) $(call lib,cor
 	$(call link,$^)
 test-programs: $(BUILD)/tests/outages
 $(BUILD)/tests/bench/turns.so: tests/bench/preload/turns.c
-	$(Q)mkdir -p $(@D) && $(CC) -std=c11 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -o $@ $< -ldl
+	$(Q)mkdir -p $(@D) && $(CC) -std=c23 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -o $@ $< -ldl
 
 bench: $(if $(filter coordinator provider capacity small healthy changes dashboard unusual replay outages arena learning years,$(T)),bench-$(T),bench-checks)
 bench-checks: all $(BENCH_PROGRAMS) | $(addprefix build/deps/peers-,basic more bench monitoring) \

@@ -22,7 +22,7 @@ step() { # NAME COMMAND…
 }
 
 sources=$(printf '%s\n' "$@" | grep '\.c$')
-LINT_CFLAGS="-std=c11 -D_GNU_SOURCE -DQUORATE_VERSION=\"0\" -Iinclude -I. $(pkg-config --cflags \
+LINT_CFLAGS="-std=c23 -D_GNU_SOURCE -DQUORATE_VERSION=\"0\" -Iinclude -I. $(pkg-config --cflags \
     nanomsg libcurl libcares libssl jansson libevent sqlite3 yaml-0.1 libsystemd glib-2.0 libpq)"
 export LINT_CFLAGS LINT_NODES
 # The analyzers walk through much memory, which is faster in huge pages.
@@ -38,7 +38,7 @@ headers() { # each header compiles on its own: those that their own source inclu
     printf '%s\n' "$@" | grep '\.h$' | grep -v '^tests/' | while read -r header; do
         source=${header%.h}.c
         [ -e "$source" ] && grep -m1 '^#include' "$source" | grep -q "\"$header\"" || echo "$header"
-    done | xargs -P2 -I{} cc $LINT_CFLAGS -Wall -Wextra -fsyntax-only -x c {}
+    done | xargs -P2 -I{} "$(sh packaging/compiler.sh)" $LINT_CFLAGS -Wall -Wextra -fsyntax-only -x c {}
 }
 unique_tags() { # no two headers of the programs define the same struct, union or enum
     printf '%s\n' "$@" | grep '\.h$' | grep -v '^tests/' | xargs awk '

@@ -58,7 +58,7 @@ def last_compiled(source: str) -> list[str]:
 
 def dependencies(sources: list[str]) -> dict[str, list[str]]:
     """The same as the compiler lists them now, which takes a third as long as to compile them."""
-    made = subprocess.run(["cc", "-MM", *CFLAGS, *sources], check=True, capture_output=True, text=True).stdout
+    made = subprocess.run(["clang-22", "-MM", *CFLAGS, *sources], check=True, capture_output=True, text=True).stdout
     return {files[0]: files for files in files_of(made)}
 
 
@@ -91,7 +91,7 @@ def is_clean(source: str, checksums: dict[str, str]) -> bool:
 def tidy(option: str, sources: list[str]) -> str:
     """What clang-tidy has to say about SOURCES; "": nothing."""
     deep = ["-Xclang", "-analyzer-config", "-Xclang", f"max-nodes={NODES}"]
-    ran = subprocess.run(["clang-tidy", "--quiet", *filter(None, [option]), *sources, "--", *CFLAGS, *deep],
+    ran = subprocess.run(["clang-tidy-22", "--quiet", *filter(None, [option]), *sources, "--", *CFLAGS, *deep],
                          capture_output=True, text=True)
     return "" if ran.returncode == 0 else ran.stdout.strip() or ran.stderr.strip()
 

@@ -27,6 +27,7 @@ static struct status_text *text_at(const struct status_notice *notice, size_t i)
 
 static struct status_notice *notice_at(const struct status_page *page, size_t i)
 {
+	ensure(page->notices.item);
 	return (struct status_notice *)page->notices.item + i;
 }
 
