@@ -18,4 +18,5 @@ triplet=${1:-}
 for gcc in gcc gcc-16; do
     ! is_recent "${triplet:+$triplet-}$gcc" || { echo "${triplet:+$triplet-}$gcc"; exit 0; }
 done
-echo "clang-22${triplet:+ --target=$triplet}"
+# With a sysroot, Clang would look there for the start files and libraries of Debian's GCC.
+echo "clang-22${1:+ --target=$1 --gcc-toolchain=/usr}"

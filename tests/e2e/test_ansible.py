@@ -23,10 +23,11 @@ def stage_check_mode_first(fleet):
 
 def stage_deploy(fleet):
     """one run makes a coordinator and three probes of four bare hosts"""
-    recap = fleet.play("site", "-vvv", log="deploy")
+    recap = fleet.play("site", "-vvv", "-e", "quorate_coordinator_time_zone=Asia/Tokyo", log="deploy")
     equal((recap.code, recap.sum("failed"), recap.sum("unreachable")), (0, 0, 0), recap.text[-3000:])
     check("quorate-join-1" not in recap.text, "a join string is in the output")
     fleet.connect().wait_states("up")
+    equal(fleet.api.must("GET", "/api/v1/organizations/default")["time_zone"], "Asia/Tokyo", "the time zone")
     log = fleet.squid_log()
     check("CONNECT 10.77.1.2:443" in log, f"the office's probe did not come by its proxy: {log}")
     wall = fleet.hosts["tokyo-1"].sh("systemctl show -p IPAddressDeny -p IPAddressAllow --value quorate-probe").split()
