@@ -19,6 +19,7 @@ ln -sfn "$sources/curl/include/curl" "$work/include/curl"
 ln -sfn "$sources/nanomsg/src" "$work/include/nanomsg"
 ln -sfn /usr/include/systemd "$work/include/systemd" # declarations only: see systemd.c
 
+# Debian 12's curl and nanomsg ask for policies that CMake 4 no longer has.
 build() { # SOURCE TARGET CMAKE-OPTION…
     source=$1 target=$2
     shift 2
@@ -26,7 +27,7 @@ build() { # SOURCE TARGET CMAKE-OPTION…
     rm -rf "${work:?}/$source"
     echo "Building $source for $arch (its log is build/static/$arch/$source.log)"
     PKG_CONFIG_SYSROOT_DIR=$root PKG_CONFIG_LIBDIR=$archives/pkgconfig cmake -S "$sources/$source" -B "$work/$source" \
-        -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_C_COMPILER="$triplet-gcc" -DCMAKE_SYSROOT="$root" -DCMAKE_LIBRARY_ARCHITECTURE="$triplet" \
+        -DCMAKE_POLICY_VERSION_MINIMUM=3.5 -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_C_COMPILER="$triplet-gcc" -DCMAKE_SYSROOT="$root" -DCMAKE_LIBRARY_ARCHITECTURE="$triplet" \
         -DCMAKE_FIND_ROOT_PATH_MODE_LIBRARY=ONLY -DCMAKE_FIND_ROOT_PATH_MODE_INCLUDE=ONLY -DCMAKE_FIND_ROOT_PATH_MODE_PACKAGE=ONLY \
         -DCMAKE_BUILD_TYPE=None -DCMAKE_C_FLAGS="-Os -DNDEBUG -fPIE -fstack-protector-strong -D_FORTIFY_SOURCE=2 -D_FILE_OFFSET_BITS=64 \
             -ffunction-sections -ffile-prefix-map=$sources/=" "$@" >"$work/$source.log" 2>&1 &&

@@ -17,11 +17,13 @@ static_dir  = build/static/$(ARCH)
 static_root = $(CURDIR)/build/deb/sysroot-static-$(ARCH)
 static_names = quorate-probe $(if $(filter armhf,$(ARCH)),,quorate-coordinator quorate)
 
+# The compiler is Debian's, because the bill of materials names the package of its run-time library.
 # time_t keeps the size that Debian's archives were compiled with, which on armhf is 32 bits.
 static: | build/deps/static $$(if $$(triplet_$$(ARCH)),build/deps/static-$$(ARCH))
 	$(if $(triplet_$(ARCH)),,$(error ARCH=$(ARCH) is not supported; accepted: amd64, arm64, armhf))
 	$(Q)sh packaging/static/libraries.sh $(ARCH)
-	+$(Q)$(MAKE) static-programs ARCH=$(ARCH) SANITIZE= QUICK= BUILD=$(static_dir) CC="$$(sh packaging/compiler.sh $(triplet_$(ARCH))) --sysroot=$(static_root)" \
+	+$(Q)$(MAKE) static-programs ARCH=$(ARCH) SANITIZE= QUICK= BUILD=$(static_dir) \
+		CC="clang-22 --target=$(triplet_$(ARCH)) --gcc-toolchain=/usr --sysroot=$(static_root)" \
 		PKG_CFLAGS="-isystem $(static_dir)/include -isystem $(static_root)/usr/include/$(triplet_$(ARCH)) -isystem $(static_root)/usr/include \
 			-isystem $(static_root)/usr/include/glib-2.0 -isystem $(static_archives)/glib-2.0/include" \
 		CFLAGS="$(STATIC_OPTIMIZE) -ffunction-sections -D_FILE_OFFSET_BITS=64 -DSD_JOURNAL_SUPPRESS_LOCATION= -ffile-prefix-map=$(CURDIR)/="
