@@ -71,8 +71,10 @@ FORTIFY := $(if $(findstring _FORTIFY_SOURCE,$(CPPFLAGS) $(CFLAGS)),,-D_FORTIFY_
 # replace a function for the other sources of its group.
 HARDEN := -fPIC $(if $(UNITY),,-fno-semantic-interposition) $(if $(FLAVOR),,-fstack-protector-strong $(FORTIFY))
 CFLAGS ?= $(if $(FLAVOR),$(if $(UNITY),-O0,$(if $(filter address,$(SANITIZE)),-Og,-O1)) -g1 -pipe,-O2 -g)
-ALL_CFLAGS  = -std=c23 -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(strip $(CPPFLAGS) $(CFLAGS)) $(SAN) $(PKG_CFLAGS)
-ALL_LDFLAGS = -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(FLAVOR),$(shell command -v ld.gold),-fuse-ld=gold) $(LDFLAGS)
+# Since version 15, GCC lets {0} zero only the first member of a union. Clang zeroes all of it, and lacks this option.
+ZERO   := $(shell $(CC) -fzero-init-padding-bits=all -E -x c /dev/null >/dev/null 2>&1 && echo -fzero-init-padding-bits=all)
+ALL_CFLAGS  = -std=c23 $(ZERO) -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(strip $(CPPFLAGS) $(CFLAGS)) $(SAN) $(PKG_CFLAGS)
+ALL_LDFLAGS = -Wl,--build-id -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(FLAVOR),$(shell command -v ld.gold),-fuse-ld=gold) $(LDFLAGS)
 
 SRC_proto       := $(wildcard proto/*/*.c proto/*.c)
 SRC_probe       := $(filter-out %/main.c probe/browser/%,$(wildcard probe/*.c probe/*/*.c))
