@@ -8,7 +8,7 @@
 
 void duty_init(struct duty *d, int age_s)
 {
-	*d = (struct duty){0};
+	*d = (struct duty){.unselected_s = NEVER};
 	for (int r = 0; r <= UNROUTED; r++)
 		d->most_for_s[r] = age_s;
 	for (int c = 0; c < CHANNELS; c++)
@@ -84,6 +84,14 @@ static void run_clocks(const struct judge *j, struct duty *d, const struct stand
 		d->most_for_s[r]++;
 }
 
+static bool may_be_unselected(const struct judge *j, const struct standing *s)
+{
+	for (int r = 0; r < ROUTES; r++)
+		if (matches(j, &s->owed_as, r) == YES)
+			return false;
+	return s->due_as.down != NO;
+}
+
 void duty_step(const struct judge *j, struct duty *d, const struct standing *s)
 {
 	unsigned owed = 0, reminded = 0, due = 0;
@@ -102,6 +110,8 @@ void duty_step(const struct judge *j, struct duty *d, const struct standing *s)
 		if (s->reminds && (r == UNROUTED || !route_forms[r].no_reminders))
 			reminded |= reached(j, s, d->least_for_s, r, 0);
 	}
+	if (may_be_unselected(j, s))
+		d->unselected_s = j->now_s;
 	/* PagerDuty gets only the kind down. */
 	owed &= s->owed_as.down == YES ? ~0U : ~BIT(TO_PAGER);
 	due &= s->due_as.down != NO ? ~0U : ~BIT(TO_PAGER);

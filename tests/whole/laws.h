@@ -28,6 +28,7 @@ enum sure { NO, MAYBE, YES };
 
 /* The escalation of one alert, or of all alerts about the outage of a monitor. */
 struct duty {
+	int unselected_s; /* when it may last have been an outage that no route selects */
 	/* Bounds of each route's clock. The last one runs whatever matches. */
 	int least_for_s[ROUTES + 1], most_for_s[ROUTES + 1];
 	int matched_s[ROUTES + 1]; /* the route may have matched */

@@ -106,7 +106,10 @@ static void require_need(
 	judge_require(j, LAW_UNDISTURBED, cause->unsuspended_s >= since_s,
 		"%s is woken for %s (%s) during a mute, a pause, maintenance or an outage that suspends it",
 		to, name, kind);
-	judge_require(j, LAW_UNDISTURBED, d->due_s[m->to] >= since_s,
+	/* An outage that no route selects goes quietly to the channels for people. */
+	bool is_informed = (m->to == TO_CHAT || m->to == TO_BOSS) && !m->loud &&
+			   j->duty[m->subject].unselected_s >= since_s;
+	judge_require(j, LAW_UNDISTURBED, d->due_s[m->to] >= since_s || is_informed,
 		"%s is woken for %s (%s), but is off duty, or its step is not due", to, name, kind);
 	/* Reminders of these two kinds do not wait while an improvement is damped. */
 	bool damped =
