@@ -28,5 +28,5 @@ def test_page_title(lab: Lab) -> None:
             body = wait_for(lambda name=name, monitor=monitor: next((d.body.decode() for d in receivers[name].deliveries if f"/{monitor}".encode() in d.body), None),
                             f"the message about {monitor} in {name}", 60)
             equal(f"Page title: {TITLE}" in body, has_title and monitor == "public", f"the title of {monitor} in {name}")
-            check("program" in name or "db2" not in body, f"another part of the body in {name}")
+            check("program" in name or "is gone" not in body, f"another part of the body in {name}")
     equal({a["monitor"]["name"]: TITLE in a["observed"]["body_excerpt"] for a in c.alerts(state="open")}, {"public": True, "private": True}, "the excerpts")
