@@ -350,7 +350,7 @@ void burst_begin(struct watch *w, struct evaluation *s)
 	/* For a child; the back-off does not matter. */
 	bool asked = w->asked && w->burst.goal == BURST_NONE && !w->down &&
 		     confirm_pace_allows_bursts(w);
-	bool rechecks = s->now_ms >= recheck_burst_at(w);
+	bool rechecks = s->now_ms >= recheck_burst_at(w, s->now_ms);
 	w->asked = false;
 	if (!due && !asked && !rechecks)
 		return;

@@ -92,12 +92,13 @@ static int64_t next_awaited_at(const struct watch *w, int64_t after_ms)
 	return at_ms;
 }
 
-int64_t recheck_burst_at(const struct watch *w)
+int64_t recheck_burst_at(const struct watch *w, int64_t now_ms)
 {
 	int64_t done_ms = recheck_done_at(w);
 	int64_t at_ms = next_awaited_at(w, max_i64(burst_started_at(w), done_ms));
 
-	if (w->burst.goal != BURST_NONE || !confirm_pace_allows_bursts(w))
+	if (w->burst.goal != BURST_NONE || !confirm_pace_allows_bursts(w) ||
+		confirm_pace_blocks_burst(w, now_ms))
 		return INT64_MAX;
 	return max_i64(at_ms, w->denied_until_ms);
 }
@@ -107,7 +108,7 @@ void recheck_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms)
 	next_at(watch_timing(w)->recheck.needed_at_ms, now_ms, next_ms);
 	if (next_awaited_at(w, recheck_done_at(w)) == INT64_MAX)
 		return;
-	int64_t at_ms = recheck_burst_at(w);
+	int64_t at_ms = recheck_burst_at(w, now_ms);
 	next_at(at_ms > now_ms ? at_ms : now_ms + 1, now_ms, next_ms);
 	next_at(burst_deadline(w, 0), now_ms, next_ms);
 }

@@ -40,7 +40,7 @@ void recheck_request(struct watch *w, int64_t at_ms);
 bool recheck_confirm_due(struct watch *w, int64_t at_ms, int64_t now_ms);
 void recheck_update(struct watch *w, const struct evaluation *s);
 /* When a burst has to begin; INT64_MAX: none is needed. */
-int64_t recheck_burst_at(const struct watch *w);
+int64_t recheck_burst_at(const struct watch *w, int64_t now_ms);
 void recheck_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 #endif
