@@ -125,7 +125,11 @@
       when: quorate_status.rc == 0 or not ansible_check_mode # in check mode the coordinator may not be installed yet
 
     - name: Report the monitors that are not up
-      when: quorate_status.stdout | default('') is search('(?m)^monitors .* (down|degraded|undetermined)')
+      when: quorate_status.stdout | default('') is search('(?m)^monitors .* (down|degraded|undetermined)') or quorate_first_results | length > 0
+      vars:
+        quorate_first_results: >-
+          {{ (quorate_coordinator_secret_changes.results | default([]) + quorate_coordinator_applied.results | default([]))
+             | selectattr('first_results', 'defined') | map(attribute='first_results') | flatten }}
       block:
         - name: List the monitors
           ansible.builtin.command: quorate monitor list -o json
@@ -135,7 +139,10 @@
 
         - name: Name the monitors that are not up
           ansible.builtin.debug:
-            msg: "{{ (quorate_monitors.stdout | from_json)['items'] | quorate.quorate.failing_monitors }}"
+            msg: "{{ quorate_failing }}"
+          when: quorate_failing | length > 0
+          vars:
+            quorate_failing: "{{ (quorate_monitors.stdout | from_json)['items'] | quorate.quorate.failing_monitors(quorate_first_results) }}"
 
 - name: Failed probes
   hosts: quorate_probes

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "cli/commands/change.h"
 
+#include "cli/commands/first_results.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -118,6 +119,19 @@ static int report_failure(
 	return CLI_FAILED;
 }
 
+/* The revision of a monitor rises if its check changes, and a move gives it a new id. */
+static void warn_of_first_result(struct cli *cli, const json_t *sent, json_t *stored)
+{
+	bool is_same = member_int(sent, "revision") == member_int(stored, "revision") &&
+		       json_equal(json_object_get(sent, "id"), json_object_get(stored, "id"));
+	json_t *monitors = is_same ? json_array() : json_pack("[O]", stored),
+	       *response = first_results_await(cli, monitors);
+
+	first_results_warn(cli, response);
+	json_decref(response);
+	json_decref(monitors);
+}
+
 static int store(struct cli *cli, const struct cli_change *change, const char *path,
 	const json_t *document, bool last)
 {
@@ -130,6 +144,8 @@ static int store(struct cli *cli, const struct cli_change *change, const char *p
 		result = AGAIN;
 	else
 		result = report_failure(cli, change, status, response);
+	if (result == CLI_OK && text_same(cli->command->noun, "monitor"))
+		warn_of_first_result(cli, document, response);
 	json_decref(response);
 	return result;
 }

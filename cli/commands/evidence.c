@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "cli/commands/evidence.h"
 
+#include "coordinator/explain/redirect_notice.h"
 #include "proto/base/table.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -369,4 +370,13 @@ char *alert_lasted(const json_t *alert, char text[TEXT_SIZE])
 	else
 		text_duration(text, to > from ? to - from : 0);
 	return text;
+}
+
+void evidence_warn_of_redirect(struct cli *cli, const json_t *explanation)
+{
+	const char *words = redirect_notice_words(explanation);
+
+	(void)fflush(cli->out);
+	if (words)
+		cli_note(cli, "quorate: warning: %s", words);
 }

@@ -8,6 +8,8 @@
 
 /* Prints "label      TEXT", wrapped. Prints nothing when TEXT is NULL or empty. */
 void evidence_line(struct cli *cli, const char *label, const char *text);
+/* Warns on standard error if EXPLANATION has a notice about its redirects. */
+void evidence_warn_of_redirect(struct cli *cli, const json_t *explanation);
 void evidence_printf(struct cli *cli, const char *label, const char *format, ...) PRINTF_LIKE(3, 4);
 /* Prints the members of an object as "name: value", one on each line. */
 void evidence_members(struct cli *cli, const char *label, const json_t *object);

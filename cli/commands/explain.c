@@ -4,7 +4,6 @@
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
-#include "cli/commands/first_verdict.h"
 #include "cli/commands/recipients.h"
 #include "proto/base/plural.h"
 #include "proto/base/table.h"
@@ -126,7 +125,7 @@ static void print_page(struct cli *cli, const json_t *x)
 	print_headline(cli, x);
 	evidence_line(cli, "decision", value_text(x, "sentence", value_text(x, "decision", NULL)));
 	evidence_line(cli, "waking", value_text(x, "waking", NULL));
-	first_verdict_warn_redirect(cli, x);
+	evidence_warn_of_redirect(cli, x);
 	evidence_print_diagnosis(cli, x);
 	print_rule(cli, value_at(x, "rule"));
 	print_shared_places(cli, x);

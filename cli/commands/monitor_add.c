@@ -2,7 +2,7 @@
 /* quorate monitor add: creates one monitor, or one for each target or each row of a list. */
 #include "cli/client/client.h"
 #include "cli/commands/change.h"
-#include "cli/commands/first_verdict.h"
+#include "cli/commands/first_results.h"
 #include "cli/commands/job_script.h"
 #include "cli/commands/list_file.h"
 #include "cli/commands/monitor_flags.h"
@@ -407,7 +407,7 @@ static int add_list(struct cli *cli, const struct args *args, json_t *options, j
 	return status;
 }
 
-/* Scripts that name their monitors keep their output, and wait only briefly. */
+/* Scripts that name their monitors get no results on standard output. */
 static int print_created(
 	struct cli *cli, const struct args *args, size_t n_unnamed, json_t *created)
 {
@@ -417,11 +417,15 @@ static int print_created(
 		json_decref(list);
 	} else if (cli->json) {
 		cli_print_json(cli, json_array_get(created, 0));
-	} else if (n_unnamed > 0 || has_only_urls(args) || isatty(fileno(terminal_raw(cli->out)))) {
-		first_verdicts_print(cli, created);
-	} else {
-		first_verdicts_note(cli, created);
 	}
+	json_t *response = first_results_await(cli, created);
+
+	if (!cli->json &&
+		(n_unnamed > 0 || has_only_urls(args) || isatty(fileno(terminal_raw(cli->out)))))
+		first_results_print(cli, response);
+	else
+		first_results_warn(cli, response);
+	json_decref(response);
 	return CLI_OK;
 }
 

@@ -2,6 +2,7 @@
 #include "cli/commands/monitor_flags.h"
 
 #include "cli/commands/change.h"
+#include "cli/commands/first_results.h"
 #include "coordinator/lists/list.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -55,6 +56,7 @@ static const struct cli_option own_options[] = {
 	{"certificate-warning", 0, "DAYS", "the same as --certificate-days-warning"},
 	{"certificate-critical", 0, "DAYS", "the same as --certificate-days-critical"},
 	{"closed", 0, NULL, "the same as --expect closed"},
+	FIRST_RESULTS_NO_WAIT,
 };
 
 /* All options: one for each type of check (--http URL), those above, and the options of a check

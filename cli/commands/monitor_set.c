@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate monitor set and edit. */
 #include "cli/commands/change.h"
-#include "cli/commands/first_verdict.h"
 #include "cli/commands/monitor_flags.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -9,8 +8,7 @@
 
 struct setting {
 	json_t *options;
-	const char *note;  /* for a successful change; NULL: there is none */
-	json_t *rechecked; /* has the monitor if its check changes */
+	const char *note; /* for a successful change; NULL: there is none */
 };
 
 /*
@@ -32,31 +30,14 @@ static const char *preserve_cookie_setting(json_t *monitor, bool followed, bool 
 			   : "Cookies stay off; --cookies turns them on.";
 }
 
-/* Whether a member of A that decides the result is different in B. */
-static bool changes_check(json_t *a, const json_t *b)
-{
-	const char *name;
-	json_t *value;
-
-	json_object_foreach (a, name, value)
-		if (first_verdict_depends_on(name) && !json_equal(value, json_object_get(b, name)))
-			return true;
-	return false;
-}
-
 static int set_cb(struct cli *cli, json_t *monitor, void *arg)
 {
 	struct setting *s = arg;
 	bool followed = follow_is_on(monitor), had_cookies = follow_keeps_cookies(monitor);
 	bool shown = value_at(monitor, "request.cookies") != NULL;
-	json_t *before = json_deep_copy(monitor);
 	int status = change_unset(cli, monitor);
 
 	monitor_flags_overlay(monitor, s->options);
-	json_array_clear(s->rechecked);
-	if (changes_check(before, monitor) || changes_check(monitor, before))
-		json_array_append(s->rechecked, monitor);
-	json_decref(before);
 	s->note = shown || value_at(s->options, "request.cookies")
 			  ? NULL
 			  : preserve_cookie_setting(monitor, followed, had_cookies);
@@ -67,7 +48,7 @@ static int command_monitor_set(struct cli *cli, const struct args *args)
 {
 	struct problems rejected = {0};
 	json_t *options = json_object();
-	struct setting setting = {.options = options, .rechecked = json_array()};
+	struct setting setting = {.options = options};
 	int status = monitor_flags_read(cli, args, options);
 
 	json_object_del(options, "organization");
@@ -79,12 +60,9 @@ static int command_monitor_set(struct cli *cli, const struct args *args)
 				     .apply = set_cb, .arg = &setting, .rejected = &rejected});
 	if (status == CLI_OK && setting.note)
 		cli_note(cli, "%s", setting.note);
-	if (status == CLI_OK && !cli->json)
-		first_verdicts_note(cli, setting.rechecked);
 	for (size_t i = 0; i < rejected.n; i++)
 		monitor_flags_print_problem(
 			cli, args, rejected.item[i].path, rejected.item[i].message);
-	json_decref(setting.rechecked);
 	json_decref(options);
 	return status;
 }

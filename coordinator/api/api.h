@@ -62,6 +62,7 @@ struct api_request {
 	int variant;                    /* of the route */
 	int status;                     /* of success, as the route says */
 	json_t *warnings;   /* {"warnings"} that were found before a commit; owned; may be NULL */
+	bool alters_check;  /* the monitor that is being stored has no result yet */
 	void *private_data; /* the server's */
 	void *context;      /* the handler's own while it keeps the request … */
 	void (*context_free)(void *context); /* … released with the request, also when the server

@@ -8,6 +8,7 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/api/first_results.h"
 #include "coordinator/api/objects.h"
 #include "coordinator/api/omissions.h"
 #include "coordinator/api/warnings/apply_review.h"
@@ -77,7 +78,9 @@ struct apply {
 	struct plan_source source;
 	bool dry_run, changes;
 	bool mute_new;
-	json_t *mutes; /* those of `mute_new`, once they are staged; else NULL */
+	bool waits;         /* for the first results */
+	struct buf awaited; /* the ids of their monitors */
+	json_t *mutes;      /* those of `mute_new`, once they are staged; else NULL */
 	int replans;
 	json_t *inputs; /* the monitors as the registry takes them */
 	struct problems problems;
@@ -210,6 +213,7 @@ static void request_free(void *arg)
 	DL_DELETE(a->r->coordinator->applying, a);
 	json_decref(a->inputs);
 	buf_clear(&a->answer);
+	buf_clear(&a->awaited);
 	free(a->scope);
 	free(a);
 }
@@ -287,6 +291,8 @@ static void show_one(struct apply *a)
 		warn_of_listings(a, &item->m, shown);
 	else if (check_traits(item->m.type)->needs_browser)
 		plan_browser(a, &item->m, shown);
+	if (a->waits && !a->dry_run && first_results_are_due(a->r->coordinator->registry, item))
+		ensure(buf_add(&a->awaited, &item->m.id, sizeof(item->m.id)) == 0);
 	emptied_warn(a->emptied, a->shown, shown);
 	review_warn_of_monitor(a->review.review, &item->m.id, shown);
 	char *text = json_text(shown, 0);
@@ -305,8 +311,8 @@ static void end_answer(struct apply *a)
 
 	ensure(objects);
 	a->changes = a->changes || (a->objects && apply_changes_anything(a->objects));
-	if (buf_printf(&a->answer, "],\"objects\":%s%s%s}\n", objects, mutes ? ",\"mutes\":" : "",
-		    mutes ? mutes : "") == -1)
+	if (buf_printf(&a->answer, "],\"objects\":%s%s%s%s", objects, mutes ? ",\"mutes\":" : "",
+		    mutes ? mutes : "", a->waits ? "," : "}\n") == -1)
 		refuse_size(a);
 	free(mutes);
 	free(objects);
@@ -333,10 +339,12 @@ static void answer_when_done(struct apply *a)
 {
 	if (a->storing || a->cleared < a->shown)
 		return;
-	if (a->error == STORE_OK)
-		api_reply_parts(a->r, 200, "application/json", &a->answer, 1);
-	else
+	if (a->error != STORE_OK)
 		reply_store_error(a->r);
+	else if (a->waits)
+		first_results_reply(a->r, 200, &a->answer, &a->awaited);
+	else
+		api_reply_parts(a->r, 200, "application/json", &a->answer, 1);
 }
 
 static void applied_cb(void *arg, enum store_error error, const struct id *id UNUSED)
@@ -392,6 +400,8 @@ static void begin(struct apply *a)
 	json_array_clear(a->inputs);
 	buf_clear(&a->answer);
 	buf_init(&a->answer, APPLY_ANSWER_MAX_BYTES);
+	buf_clear(&a->awaited);
+	buf_init(&a->awaited, APPLY_MAX * sizeof(struct id));
 	ensure(buf_printf(&a->answer, "{\"items\":[") == 0);
 	a->problems = (struct problems){0};
 	a->phase = PHASE_EARLY;
@@ -603,13 +613,15 @@ static void handle_apply(struct api_request *r)
 	struct plan_source source = {.prune_max = UNSET};
 	const json_t *monitors;
 	size_t n_objects;
-	bool has_lists = count_objects(r->body, &n_objects);
+	bool has_lists = count_objects(r->body, &n_objects), waits;
 	struct apply *a;
 
-	if (!read_body(r, &monitors, &source) || !check_size(r, monitors, n_objects))
+	if (!query_bool(r, "wait", &waits) || !read_body(r, &monitors, &source) ||
+		!check_size(r, monitors, n_objects))
 		return;
 	a = api_keep(r, mem_alloc(sizeof(*a)), request_free);
 	a->r = r;
+	a->waits = waits;
 	a->monitors = monitors;
 	a->n_objects = n_objects;
 	a->has_lists = has_lists;
@@ -696,7 +708,7 @@ static void handle_export(struct api_request *r)
 
 static const struct route routes[] = {
 	{"POST", API_V1 "/apply", "applyMonitors", ROLE_EDITOR, handle_apply,
-		.by_organization = true, .query = "defaults", .takes = "apply",
+		.by_organization = true, .query = "defaults wait", .takes = "apply",
 		.body_max_bytes = API_BODY_MAX_BYTES, .gives = "applied", .statuses = "409 422 503",
 		.summary =
 			"Creates, updates and prunes monitors and other objects in one transaction."},

@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/objects.h"
 
+#include "coordinator/api/first_results.h"
 #include "coordinator/api/waking.h"
 #include "coordinator/api/warnings/review.h"
 #include "coordinator/explain/audience.h"
@@ -276,6 +277,7 @@ static void review_plan(struct api_request *r, const struct plan *plan, const st
 	struct review *review = review_new(r);
 
 	r->warnings = json_object();
+	r->alters_check = first_results_are_due(r->coordinator->registry, &plan->item[0]);
 	if (old) {
 		note_derived(old, &plan->item[0].m, r->warnings);
 		emptied_warn_of_plan(r->coordinator->registry, plan, caller_scope(r), r->warnings);
@@ -310,7 +312,10 @@ static void reply_stored(
 	json_add_warnings_of(out, r->warnings);
 	if (moved && tenures_former_id(found, &former))
 		listings_warn(r->coordinator->registry, &former, "organization", out);
-	api_reply_json(r, r->status, out);
+	if (text_same(api_query(r, "wait"), "true"))
+		first_results_reply_json(r, r->status, out, r->alters_check ? id : NULL);
+	else
+		api_reply_json(r, r->status, out);
 }
 
 static void stored_cb(void *arg, enum store_error error, const struct id *id)
@@ -361,9 +366,16 @@ struct plan *monitor_plan_body(struct api_request *r, const struct monitor *stor
 	return monitor_plan(r, input, stored, &problems);
 }
 
+static bool check_wait(struct api_request *r)
+{
+	bool waits;
+
+	return query_bool(r, "wait", &waits);
+}
+
 static void handle_monitors_create(struct api_request *r)
 {
-	struct plan *plan = monitor_plan_body(r, NULL);
+	struct plan *plan = check_wait(r) ? monitor_plan_body(r, NULL) : NULL;
 	struct problems problems = {0};
 	const struct monitor *m;
 
@@ -415,7 +427,7 @@ static void handle_monitor_put(struct api_request *r)
 	struct plan *plan;
 	struct id id;
 
-	if (!found || !check_if_match(r, &found->m))
+	if (!found || !check_wait(r) || !check_if_match(r, &found->m))
 		return;
 	id = found->m.id;
 	plan = monitor_plan_body(r, &found->m);
@@ -521,12 +533,12 @@ static const struct route routes[] = {
 		.query = "name service state limit cursor effective organization label source", .gives = "[monitor]",
 		.summary = "Monitors with their state, in order of creation."},
 	{"POST", API_V1 "/monitors", "createMonitor", ROLE_EDITOR, handle_monitors_create, .by_organization = true,
-		.query = "defaults", .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .status = 201,
+		.query = "defaults wait", .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .status = 201,
 		.statuses = "409 422 503", .summary = "Registers a monitor."},
 	{"GET", API_V1 "/monitors/{monitor}", "getMonitor", ROLE_VIEWER, handle_monitor_get, .by_organization = true,
 		.query = "effective", .gives = "monitor", .statuses = "409", .summary = "One monitor, by id, external_id or name."},
 	{"PUT", API_V1 "/monitors/{monitor}", "replaceMonitor", ROLE_EDITOR, handle_monitor_put, .by_organization = true,
-		.takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .statuses = "409 412 422 503",
+		.query = "wait", .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .statuses = "409 412 422 503",
 		.summary = "Replaces a monitor; If-Match prevents lost updates. If it moves to "
 			"another organization, it gets a new id and its history stays with the "
 			"former organization; the former id still selects it."},

@@ -18,6 +18,7 @@
 	X(monitors_resource)                                                                       \
 	X(monitor_pause_resource)                                                                  \
 	X(actions_resource)                                                                        \
+	X(first_results_resource)                                                                  \
 	X(trial_resource)                                                                          \
 	X(receivers_resource)                                                                      \
 	X(results_resource)                                                                        \

@@ -2,6 +2,7 @@
 #include "coordinator/explain/redirect_notice.h"
 
 #include "coordinator/core/quorum.h"
+#include "proto/base/i18n.h"
 #include "proto/base/member.h"
 #include "proto/monitor/domain.h"
 #include "proto/monitor/redirects.h"
@@ -41,8 +42,8 @@ static json_t *foreign(const struct monitor *m, const json_t *finding)
 		return NULL;
 	return json_pack("{s:s, s:o}", "host", last, "words",
 		json_sprintf(
-			"the target redirects to another site, so a page of %s is checked instead; "
-			"if that is intended, list the hosts that redirects may lead to in expect.foreign_hosts",
+			tr("the target redirects to another site, so a page of %s is checked instead; "
+			   "if that is intended, list the hosts that redirects may lead to in expect.foreign_hosts"),
 			last));
 }
 
@@ -62,8 +63,8 @@ static json_t *insecure(const struct monitor *m UNUSED, const json_t *finding)
 		url_host(url, host);
 		return json_pack("{s:s, s:o}", "host", host, "words",
 			json_sprintf(
-				"the target redirects from https to plain http at %s, where others can read and change the traffic; "
-				"to count that as an outage, turn off expect.allow_downgrade",
+				tr("the target redirects from https to plain http at %s, where others can read and change the traffic; "
+				   "to count that as an outage, turn off expect.allow_downgrade"),
 				host));
 	}
 	return NULL;
@@ -82,8 +83,8 @@ static json_t *left_address(const struct monitor *m, const json_t *finding)
 	url_host(member_text(last, "url"), host);
 	return json_pack("{s:s, s:s, s:o}", "host", host, "option", option, "words",
 		json_sprintf(
-			"request.%s applies only to the redirect, and the page of %s comes from another address; "
-			"to check that page with the option, make the final URL the target",
+			tr("request.%s applies only to the redirect, and the page of %s comes from another address; "
+			   "to check that page with the option, make the final URL the target"),
 			option, host));
 }
 

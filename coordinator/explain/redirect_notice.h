@@ -7,6 +7,7 @@
 #ifndef QUORATE_REDIRECT_NOTICE_H
 #define QUORATE_REDIRECT_NOTICE_H
 
+#include "proto/base/text.h"
 #include "quorate/monitor.h"
 
 #include <jansson.h>
@@ -18,5 +19,13 @@
  * FINDINGS are the votes of an explanation, or the results of a trial.
  */
 void redirect_notice_add(json_t *out, const struct monitor *m, const json_t *findings);
+
+/* The text of the most important notice that OUT has, borrowed; NULL: it has none. */
+static inline const char *redirect_notice_words(const json_t *out)
+{
+	return value_text(out, "left_address.words",
+		value_text(out, "foreign_redirect.words",
+			value_text(out, "insecure_redirect.words", NULL)));
+}
 
 #endif

@@ -210,7 +210,7 @@ json_t *monitor_encode(const struct monitor *m, unsigned flags)
 void monitor_drop_report(json_t *object)
 {
 	static const char *const names[] = {
-		"state", "since", "warnings", "pause", "maintenance", "rule"};
+		"state", "since", "warnings", "pause", "maintenance", "rule", "first_results"};
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)
 		json_object_del(object, names[i]);

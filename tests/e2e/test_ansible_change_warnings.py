@@ -6,13 +6,12 @@ from typing import Any
 
 from lab import BUILD, ROOT, Lab, check, equal, free_port
 from needs import needs
-from peers import Receiver
+from peers import Receiver, Site
 from playbook import local
 from test_ansible_modules import MONITOR, coordinator_and_ways, outcome
 
 APPLY, SECRET = "quorate.quorate.apply", "quorate.quorate.secret"
 PATH = f"{BUILD}:{os.environ['PATH']}"
-# Stands in for a version without --no-wait.
 
 
 def run(lab: Lab, tasks: list[tuple[str, dict[str, Any]]], *options: str, path: str = PATH) -> list[dict[str, Any]]:
@@ -60,7 +59,7 @@ def test_ansible_change_warnings(lab: Lab) -> None:
 
 @needs("slow", seconds=20)
 def test_ansible_no_false_warnings(lab: Lab) -> None:
-    """The example's monitors get no warning once probes vote. A monitor that is down is left to the end of the playbook."""
+    """The example's monitors get no warning once probes vote. Each module reports a first result that is down, unless it must not wait."""
     c = lab.coordinator(channels=[Receiver(lab).channel]).start()
     socket = {"url": "unix:" + c.conf["api"]["socket"], "api_key": c.api.key}
     lab.regions(c, ["tokyo"])
@@ -68,7 +67,17 @@ def test_ansible_no_false_warnings(lab: Lab) -> None:
     example = shutil.copy(os.path.join(ROOT, "ansible/example/monitors.yml"), lab.file("monitors.yml"))
     warns(run(lab, [(APPLY, {"files": [example], **socket})], "--check")[0])  # a real run would contact its targets
 
-    def closed(name: str) -> tuple[str, dict[str, Any]]:
-        return APPLY, {"objects": {"monitors": [{"name": name, "tcp": f"127.0.0.1:{free_port()}"}]}, **socket}
-
-    warns(run(lab, [closed("down")])[0])
+    site = Site(lab, rules='location = /api { if ($http_authorization != "right-token") { return 401; } return 200; }')
+    closed, api = f"127.0.0.1:{free_port()}", {"name": "api", "http": f"http://127.0.0.1:{site.port}/api"}
+    rows: list[tuple[str, dict[str, Any], list[str], list[str]]] = [
+        (APPLY, {"objects": {"monitors": [{"name": "a", "tcp": closed}]}}, ["a: is down: "], ["down"]),
+        (APPLY, {"objects": {"monitors": [{"name": "b", "tcp": closed}]}, "wait": False}, [], []),
+        (MONITOR, {"name": "c", "type": "tcp", "target": closed}, ["c: is down: "], ["down"]),
+        (MONITOR, {"name": "d", "type": "tcp", "target": closed, "wait": False}, [], []),
+        (SECRET, {"name": "token", "value": "right-token"}, [], []),
+        (APPLY, {"objects": {"monitors": [{**api, "request": {"headers": {"Authorization": {"secret": "token"}}}}]}}, [], ["up"]),
+        (SECRET, {"name": "token", "value": "wrong-token"}, ["api: is down with the new value of the secret 'token': status 401"], ["down"]),
+        (SECRET, {"name": "token", "value": "right-token"}, [], ["up"])]
+    for (_, args, warnings, results), result in zip(rows, run(lab, [(module, {**args, **socket}) for module, args, _, _ in rows]), strict=True):
+        warns(result, *warnings)
+        equal((result["changed"], [one["result"] for one in result["first_results"]]), (True, results), str(args))

@@ -33,3 +33,6 @@ def test_ansible_warnings(lab: Lab) -> None:
     lab.wait_state(c, monitor, "down")
     check("monitors 1: 1 down" in warnings(), f"the warnings during an outage: {warnings()}")
     equal(failing_monitors(c.api.items("/api/v1/monitors")), ["down: shop; see quorate explain MONITOR"], "the monitors that are named")
+    shop = c.api.must("GET", "/api/v1/monitors/shop")
+    for result, lines in ("up", []), ("pending", ["pending: shop; see quorate explain MONITOR"]):
+        equal(failing_monitors([shop], [{"id": shop["id"], "result": result}]), lines, f"a down monitor whose first result is {result}")

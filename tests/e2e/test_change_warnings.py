@@ -157,47 +157,6 @@ def test_receiver_lookups(lab: Lab) -> None:
         equal(warnings("slow", "own"), [], "the warnings without a response")
 
 
-@needs("peers", seconds=10)
-def test_apply_first_results(lab: Lab) -> None:
-    """`apply` names the new monitors that fail, and counts those without a result. Its standard output and exit status stay the same."""
-    site = Site(lab, rules="location = /moved { return 301 /; } location = /admin { return 401; }")
-    names = Unbound(lab, records={"nas.example.net": "192.168.77.5", "www.example.net": "127.0.0.1"}).run()
-    c = lab.coordinator(channels=[Receiver(lab).channel], url="https://monitor.example.net").start()
-    base = f"http://www.example.net:{site.port}"
-
-    def apply(monitors: list[dict[str, Any]], *options: str) -> str:
-        done = lab.cli(c, "apply", "-f", "-", *options, input=json.dumps({"monitors": monitors}))
-        check(done.returncode == 0 and "warning" not in done.stdout, str(done))
-        return str(done.stderr)
-
-    check("result" not in apply([{"name": "early", "http": base + "/admin"}]), "nothing is awaited without a probe")
-    lab.regions(c, ["tokyo"])
-    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", name_servers=[names.address]).start())
-    with socket.create_server(("127.0.0.1", 0)) as silent:
-        hangs = {"http": f"http://127.0.0.1:{silent.getsockname()[1]}/", "timeout": "30s"}
-        monitors: list[dict[str, Any]] = [
-            {"name": "works", "http": base}, {"name": "admin", "http": base + "/admin"}, {"name": "typo", "http": "http://wwww.example.net/"},
-            {"name": "nas", "http": "http://nas.example.net/"}, {"name": "hangs", **hangs},
-            {"name": "moved", "http": base + "/moved", "expect": {"follow": False}},
-            {"name": "job", "heartbeat": "1h"}, {"name": "paused", "tcp": f"127.0.0.1:{free_port()}", "enabled": False}]
-        text = apply(monitors)
-        lines = (r"admin: is down: status 401", r"typo: is down: .*wwww", r"nas: cannot be checked: .*192\.168\.77\.5",
-                 r"add \"192\.168\.77\.5\" to the list 'allow'", r"note: 1 monitor has no result yet")
-        check(all(re.search(line, text) for line in lines) and len(text.splitlines()) == len(lines), text)
-        equal(apply(monitors), "", "the same file again")
-        for option in ("--dry-run", "--no-wait"):
-            equal(apply([{"name": "other", "http": base + "/admin"}], option), "", f"the messages with {option}")
-    check("works: is down: status 401" in apply([{"name": "works", "http": base + "/admin"}]), "the result of a changed check")
-    equal(apply([{"name": "works", "http": base + "/admin", "memo": "known"}]), "", "the messages if the check stays")
-    # On a busy machine, a result can take longer than these commands wait.
-    numbers = itertools.count()
-    for words in (("set", "moved", "--http"), ("add", "{}", "--http")):
-        wait_for(lambda w=words: "is down: status 401" in lab.cli(
-            c, "monitor", *(one.format(f"script{next(numbers)}") for one in w), f"{base}/admin?{next(numbers)}").stderr, f"a failure after {words}")
-    many = apply([{"name": f"n{i}", "http": f"{base}/admin?{i}"} for i in range(23)])
-    check(many.count("is down") + int(re.findall(r"(\d+) monitors have no", many)[0]) == 23 and many.count("is down") <= 20, many)
-
-
 @needs(seconds=2)
 def test_warning_for_several(lab: Lab) -> None:
     """`monitor add` gives a warning once for all of its targets, and `channel add` takes the id of a chat as it is typed."""

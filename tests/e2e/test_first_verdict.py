@@ -25,7 +25,7 @@ def test_first_verdict_notes(lab: Lab) -> None:
 
 @needs("peers", seconds=6)
 def test_redirect_notices_in_scripts(lab: Lab) -> None:
-    """Without a terminal, notices about redirects go to standard error, and `monitor add NAME` waits for no probe and no slow target."""
+    """Without a terminal, notices about redirects go to standard error."""
     site = Site(lab, rules=RULES)
     c = lab.coordinator().start()
     url, numbers = f"http://localhost:{site.port}", itertools.count()
@@ -38,14 +38,13 @@ def test_redirect_notices_in_scripts(lab: Lab) -> None:
     add("--http", url + "/parked", "--follow")
     lab.regions(c, ["tokyo"])
     lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", allow=["127.0.0.0/8", "::1"]).start())
-    # On a busy machine, a result can take longer than the command waits.
-    wait_for(lambda: FOREIGN in add("--http", url + "/parked", "--follow"), "the notice of another site")
+    check(FOREIGN in add("--http", url + "/parked", "--follow"), "the notice of another site")
     wait_for(lambda: "foreign_redirect" in c.explain("m0"), "the result of the first monitor")
     for command in ("monitor show", "explain", "explain --audience customer"):
         done = lab.cli(c, *command.split(), "m0")
         equal([FOREIGN in " ".join(text.split()) for text in (done.stdout, done.stderr)], [False, True], f"{command}: {done}")
     with socket.create_server(("127.0.0.1", 0)) as silent:
-        add("--http", f"http://localhost:{silent.getsockname()[1]}/", "--timeout", "30s")
+        add("--http", f"http://localhost:{silent.getsockname()[1]}/", "--timeout", "30s", "--no-wait")
 
 
 @needs("peers", seconds=6)

@@ -144,6 +144,7 @@ static const struct sample samples[] = {
 
 	{"createStatusPreview", STORES_NOTHING, "status-previews", PAGE("new", "Shop")},
 	{"checkMonitor", STORES_NOTHING, "monitors/shop/check"},
+	{"awaitFirstResults", STORES_NOTHING, "first-results", "{\"monitors\":[\"shop\"]}"},
 	{"tryMonitor", STORES_NOTHING, "trial", NEW_MONITOR},
 	{"tryMonitorChange", STORES_NOTHING, "monitors/shop/trial", SHOP},
 	{"rehearseMonitor", STORES_NOTHING, "monitors/shop/rehearsal", SHOP},

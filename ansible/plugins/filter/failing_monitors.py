@@ -3,7 +3,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: failing_monitors
-short_description: Names the monitors that are down, degraded or undetermined
+short_description: Names the monitors that are down, degraded, undetermined or without their first result
 version_added: 0.6.0
 description:
   - Used by the playbook C(site), because C(quorate status) only counts them.
@@ -12,6 +12,11 @@ options:
     description: The items of C(quorate monitor list -o json).
     type: list
     required: true
+  first_results:
+    description: The C(first_results) of this run's tasks. They are newer than the states, which change only after a confirmation.
+    type: list
+    default: []
+    version_added: 0.11.0
 """
 
 EXAMPLES = r"""
@@ -26,7 +31,7 @@ _value:
   type: list
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 NAMED_MAX = 20
@@ -37,10 +42,13 @@ def name_of(monitor: dict[str, Any]) -> str:
     return str(monitor["name"]) if organization == "default" else f"{organization}/{monitor['name']}"
 
 
-def failing_monitors(monitors: list[dict[str, Any]]) -> list[str]:
+def failing_monitors(monitors: list[dict[str, Any]], first_results: Iterable[dict[str, Any]] = ()) -> list[str]:
+    # Other monitors are pending for good reasons, such as a job before its first run.
+    states = {monitor["id"]: monitor["state"] for monitor in monitors if monitor["state"] != "pending"}
+    states.update({result["id"]: result["result"] for result in first_results})
     lines = []
-    for state in ("down", "degraded", "undetermined"):
-        names = sorted(name_of(monitor) for monitor in monitors if monitor["state"] == state)
+    for state in ("down", "degraded", "undetermined", "pending"):
+        names = sorted(name_of(monitor) for monitor in monitors if states.get(monitor["id"]) == state)
         more = f" and {len(names) - NAMED_MAX} more" if len(names) > NAMED_MAX else ""
         if names:
             lines.append(f"{state}: {', '.join(names[:NAMED_MAX])}{more}; see quorate explain MONITOR")

@@ -23,6 +23,7 @@ from ansible.module_utils.basic import env_fallback
 SOCKETS = ("/run/quorate-coordinator/api.sock", "/var/lib/quorate-coordinator/api.sock")
 KEY_FILES = ("/var/lib/quorate-coordinator/admin.key",)
 ANSWER_MAX_BYTES = 64 * 1024 * 1024
+FIRST_RESULTS_S = 30  # the coordinator's longest wait
 DEFAULTS_RELEASE = "0.11"  # as in proto/base/version.h
 
 
@@ -124,25 +125,25 @@ class Client:
         except OSError as e:
             raise ApiError("api_key_file: %s: %s" % (path, e.strerror)) from None
 
-    def _connection(self):
+    def _connection(self, timeout):
         u = self.parts
         if u.scheme == "unix":
-            return UnixConnection(u.path, self.timeout)
+            return UnixConnection(u.path, timeout)
         if u.scheme == "http":
-            return http.client.HTTPConnection(u.hostname, u.port or 80, timeout=self.timeout)
+            return http.client.HTTPConnection(u.hostname, u.port or 80, timeout=timeout)
         if self.pins:
-            return PinnedConnection(u.hostname, u.port or 443, self.timeout, self.pins)
+            return PinnedConnection(u.hostname, u.port or 443, timeout, self.pins)
         try:
             context = ssl.create_default_context(cafile=self.ca_file)
         except OSError as e:
             raise ApiError("ca_file: %s: %s" % (self.ca_file, e.strerror)) from None
-        return http.client.HTTPSConnection(u.hostname, u.port or 443, timeout=self.timeout, context=context)
+        return http.client.HTTPSConnection(u.hostname, u.port or 443, timeout=timeout, context=context)
 
-    def _once(self, method, path, body):
+    def _once(self, method, path, body, timeout):
         headers = {"Authorization": "Bearer " + self.key, "User-Agent": "quorate-ansible"}
         if body is not None:
             headers["Content-Type"] = "application/json"
-        connection = self._connection()
+        connection = self._connection(timeout)
         try:
             connection.request(method, "/api/v1" + path, body=body, headers=headers)
             answer = connection.getresponse()
@@ -155,14 +156,15 @@ class Client:
         finally:
             connection.close()
 
-    def call(self, method, path, body=None):
-        """The JSON of the answer, None when it is empty. A busy coordinator is asked again, for as long as `api_timeout`."""
+    def call(self, method, path, body=None, wait_s=0):
+        """The JSON of the answer, None when it is empty. A busy coordinator is asked again, for as long as `api_timeout`.
+        The coordinator may wait for checks for WAIT_S more seconds."""
         data = None if body is None else json.dumps(body).encode()
         deadline = time.monotonic() + self.timeout
-        status, text = self._once(method, path, data)
+        status, text = self._once(method, path, data, self.timeout + wait_s)
         while status in (429, 503) and time.monotonic() < deadline:
             time.sleep(1)
-            status, text = self._once(method, path, data)
+            status, text = self._once(method, path, data, self.timeout + wait_s)
         try:
             answer = json.loads(text) if text else None
         except ValueError:
@@ -172,10 +174,11 @@ class Client:
             return answer
         raise ApiError(self._problem(status, answer), status)
 
-    def create(self, path, body):
+    def create(self, path, body, wait=False):
         """POST with the defaults that this collection documents. An older coordinator rejects the parameter before any change."""
         try:
-            return self.call("POST", "%s?defaults=%s" % (path, DEFAULTS_RELEASE), body)
+            return self.call("POST", "%s?defaults=%s%s" % (path, DEFAULTS_RELEASE, "&wait=true" if wait else ""), body,
+                             FIRST_RESULTS_S if wait else 0)
         except ApiError as e:
             if e.status != 400 or "'defaults'" not in str(e):
                 raise

@@ -120,6 +120,12 @@ options:
     description:
       - Further options of the coordinator's that this module does not know by name. They are never shown.
     type: dict
+  wait:
+    description:
+      - Wait for the first result of a new or changed check, and warn if it is not up.
+    type: bool
+    default: true
+    version_added: 0.11.0
 extends_documentation_fragment:
   - quorate.quorate.coordinator
 attributes: {}
@@ -177,6 +183,12 @@ changes:
   returned: state is present
   type: list
   elements: dict
+first_results:
+  description: The results that the task has waited for, each with the C(id), C(name), C(organization) and C(result) of a monitor.
+  returned: state is present
+  type: list
+  elements: dict
+  version_added: 0.11.0
 """
 
 from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiError, Client, argument_spec, path_of
@@ -223,13 +235,16 @@ def warn(module, response):
 
 def present(client, module):
     monitor, hidden = with_numbers(described(module.params), "monitors"), SECRETS + tuple(module.params["options"] or ())
-    item = client.create("/apply", dict(monitors=[monitor], dry_run=module.check_mode))["items"][0]
+    response = client.create("/apply", dict(monitors=[monitor], dry_run=module.check_mode), module.params["wait"])
+    item, results = response["items"][0], response.get("first_results", {})
     if item["kind"] != "unchanged":
         warn(module, item)
+    for line in results.get("warnings", []) + results.get("notices", []):
+        module.warn(line)
     for change in item["changes"]:
         change.update((side, shown(change[side], hidden, change["path"])) for side in ("from", "to"))
     created_in_check = module.check_mode and item["kind"] == "create"
-    return dict(changed=item["kind"] != "unchanged", kind=item["kind"], changes=item["changes"],
+    return dict(changed=item["kind"] != "unchanged", kind=item["kind"], changes=item["changes"], first_results=results.get("items", []),
                 id=None if created_in_check else item["id"], diff=diff_of(item, shown(monitor, hidden)))
 
 
@@ -273,6 +288,7 @@ def main():
         )),
         expect=dict(type="dict"),
         options=dict(type="dict", no_log=True),
+        wait=dict(type="bool", default=True),
     )
     module = UnloggedModule(argument_spec=spec, supports_check_mode=True,
                             required_if=[("state", "present", ("type", "target"))])

@@ -3,6 +3,7 @@
  * All schemas of openapi.json. What requests may have comes from the tables of fields that decode
  * them; here is what the server adds to these objects when it answers.
  */
+#include "coordinator/api/first_results.h"
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/next_run.h"
 #include "coordinator/api/routed_monitor.h"
@@ -34,6 +35,7 @@ static const struct openapi_member monitor_more[] = {
 	{"since", "time|null", "Since when it is in this state."},
 	{"maintenance?", "maintained", "The maintenance that it is in now; absent in none."},
 	{"rule?", "&rule", NULL},
+	{"first_results?", "&first_results", "After a change with the parameter wait."},
 	{"warnings?", "[mistake]", "After a change: what was accepted, but should be corrected. Always: an unknown time zone, or a schedule that has ended."},
 	{NULL, NULL, NULL}};
 static const struct openapi_member result_more[] = {
@@ -157,6 +159,7 @@ static const struct {
 	{"secret", &secret_schema, secret_more, "id name revision created_at changed_at"},
 	{"secret_value", &secret_value_schema, NULL, NULL},
 	{"alert_selection", &alert_selection_schema, NULL, NULL},
+	{"first_results_request", &first_results_request_schema, NULL, NULL},
 	{"alert_note", &alert_note_schema, NULL, NULL},
 	{"template_preview", &template_preview_schema, NULL, NULL},
 	{"pause_request", &pause_request_schema, NULL, NULL},

@@ -8,6 +8,7 @@
 #include "coordinator/api/ledger.h"
 #include "coordinator/api/openapi/openapi.h"
 
+#include "coordinator/api/first_report.h"
 #include "coordinator/cluster/failover_warnings.h"
 #include "coordinator/core/views/label.h"
 #include "coordinator/core/views/outlook.h"
@@ -67,6 +68,7 @@ static const struct {
 	{"history_phase", history_phase_names},
 	{"job_state", job_state_names},
 	{"language", language_names},
+	{"first_result", first_result_names},
 	{"ledger_state", ledger_state_names},
 	{"failover_risk", failover_risk_names},
 	{"monitor_label", monitor_label_names},

@@ -15,6 +15,7 @@ quorate_coordinator_channels: []
 quorate_coordinator_settings: {}
 quorate_coordinator_discard: []
 quorate_coordinator_monitors: []
+quorate_coordinator_wait: true
 quorate_coordinator_objects: {}
 quorate_coordinator_source: ""
 quorate_coordinator_prune: false

@@ -94,6 +94,10 @@ argument_specs:
       quorate_coordinator_prune_max:
         description: Fail if more objects than this would be removed. The default is that of C(quorate apply).
         type: int
+      quorate_coordinator_wait:
+        description: Wait for the first results of new and changed checks, and warn of those that are not up.
+        type: bool
+        default: true
       quorate_coordinator_secrets:
         description: Secrets that monitors and channels refer to. A secret that is not listed stays.
         type: list

@@ -23,6 +23,7 @@
       quorate.quorate.secret:
         name: "{{ quorate_coordinator_secrets[item].name }}"
         value: "{{ quorate_coordinator_secrets[item].value | default(omit) }}"
+        wait: "{{ quorate_coordinator_wait }}"
       loop: "{{ range(quorate_coordinator_secrets | length) | list }}"
       loop_control:
         label: "{{ quorate_coordinator_secrets[item].name }}"
@@ -37,6 +38,7 @@
         source: "{{ quorate_coordinator_source | default(omit, true) }}"
         prune: "{{ quorate_coordinator_prune }}"
         prune_max: "{{ quorate_coordinator_prune_max | default(omit) }}"
+        wait: "{{ quorate_coordinator_wait }}"
         pending_secrets: >-
           {{ quorate_coordinator_secret_changes.results | default([]) | selectattr('kind', 'defined') | selectattr('kind', 'equalto', 'create')
              | map(attribute='name') | list }}

@@ -17,7 +17,7 @@ import { memberIn, useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { place } from '../place.js';
 import { changes, merge, same } from './merge.js';
-import { savedAt } from './saved.jsx';
+import { savedAt, savedResult } from './saved.jsx';
 import { forget, keep, ownKey, recall } from './storage.js';
 /** @import { Json, Schema } from '../forms/types' */
 /** @import { Entry } from './storage.js' */
@@ -141,6 +141,7 @@ export function useDraft({ key: name, first, schema: wanted, words, read, editab
     /** @param {typeof store} [send] in place of STORE, for a second button */
     save(send = store) {
       state.outcome = undefined;
+      savedResult.value = null;
       return run((value) => againIfChanged(() => attempt(value, send)));
     },
     discard() {

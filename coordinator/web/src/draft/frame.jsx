@@ -6,6 +6,7 @@ import { REDACTED } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { labelOf } from '../labels.js';
 import { Button } from '../ui/button.jsx';
+import { savedClass, savedText } from './saved.jsx';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Draft, Outcome } from './draft.js' */
 
@@ -29,7 +30,7 @@ function theirWords(theirs = [], words) {
 function statusWords({ outcome, dirty, busy, words, refusal }) {
   if (busy) return t('draft_busy');
   if (refusal.refused || outcome?.kind === 'conflict') return '';
-  if (outcome?.kind !== 'restored') return outcome ? t('saved') : dirty && t('draft_unsaved');
+  if (outcome?.kind !== 'restored') return outcome ? savedText() : dirty && t('draft_unsaved');
   const theirs = theirWords(outcome.theirs, words);
   return [t('draft_restored'), outcome.incomplete && t('draft_incomplete'), theirs && t('draft_theirs', { theirs })]
     .filter(Boolean)
@@ -80,7 +81,7 @@ export function EditorFrame({ draft, button = t('save'), submit = () => draft.sa
             {t('cancel')}
           </Button>
         )}
-        <span role="status" class={outcome?.kind === 'saved' ? 't-up' : undefined}>
+        <span role="status" class={outcome?.kind === 'saved' ? savedClass() : undefined}>
           <bdi>{statusWords(draft)}</bdi>
         </span>
       </p>

@@ -22,6 +22,8 @@ export default {
   'l_people.item': 'Person',
   'l_senders.item': 'Sender',
   l_defaults: 'Defaults',
+  saved_awaiting: 'Waiting for the first result…',
+  saved_up: '{n|The monitor is|The monitors are} up.',
   saved_warnings: 'Saved, with {n|a warning|warnings}',
   saved_warnings_dismiss: 'Dismiss the warnings',
 };

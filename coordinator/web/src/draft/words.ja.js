@@ -22,6 +22,8 @@ export default {
   'l_people.item': '担当者',
   'l_senders.item': '送信元',
   l_defaults: 'デフォルト',
+  saved_awaiting: '最初の結果を待っています…',
+  saved_up: '{n}件のモニターが正常です。',
   saved_warnings: '保存しました。警告が{n}件あります',
   saved_warnings_dismiss: '警告を閉じる',
 };

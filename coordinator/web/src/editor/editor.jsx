@@ -6,6 +6,7 @@ import { Refused, get, send, unlessChanged } from '../api.js';
 import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
 import { same } from '../draft/merge.js';
+import { awaitFirstResults } from '../draft/first_results.js';
 import { showWarnings } from '../draft/warnings.js';
 import { PATIENCE_MS } from '../forms/form.jsx';
 import { isObject, loadSchemas, writable } from '../forms/schemas.js';
@@ -78,7 +79,10 @@ function named(monitor) {
 const parse = (text, use) => withParsed({ text }, use);
 
 /** @param {Monitor} saved @param {string[]} [known] */
-const warnOf = (saved, known) => showWarnings(saved, { key: `monitors/${saved.id}`, subject: saved.name, known });
+function warnOf(saved, known) {
+  awaitFirstResults([saved]);
+  return showWarnings(saved, { key: `monitors/${saved.id}`, subject: saved.name, known });
+}
 
 /** The editor stays open. It would repeat the warnings, and has its own notice for the label `notify`. @param {Monitor} saved */
 const warnOfEdit = (saved) => ({ ...warnOf(saved, ['notify']), warnings: undefined });

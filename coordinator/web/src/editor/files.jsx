@@ -5,6 +5,7 @@ import { useAnswer } from '../answer.js';
 import { get, getAll, may, send, unlessChanged } from '../api.js';
 import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
+import { awaitFirstResults } from '../draft/first_results.js';
 import { PATIENCE_MS, Problem } from '../forms/form.jsx';
 import { SourceNotice } from '../forms/object_page.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
@@ -65,6 +66,7 @@ function Apply() {
       send('POST', '/apply', { ...lists, dry_run: !done }, PATIENCE_MS),
     );
     show({ text, items: [...objects, ...items], done });
+    if (done) awaitFirstResults(items.filter(({ kind }) => kind === 'create' || kind === 'update'));
     return text;
   };
   const draft = useDraft({ key: 'apply', first: applied, store: (x) => apply(x, true), saved: mark });

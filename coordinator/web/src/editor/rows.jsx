@@ -3,12 +3,14 @@
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { send } from '../api.js';
+import { awaitFirstResults } from '../draft/first_results.js';
+import { savedAt } from '../draft/saved.jsx';
 import { showWarnings } from '../draft/warnings.js';
 import { about } from '../forms/form.jsx';
 import { Control } from '../forms/controls.jsx';
 import { number, t } from '../i18n.js';
 import { ownOrganization, severalOrganizations } from '../organizations.js';
-import { go } from '../place.js';
+import { go, place } from '../place.js';
 import { Badge } from '../ui/badge.jsx';
 import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
@@ -75,6 +77,8 @@ export function List({ list }) {
     });
     for (const item of created.items.toReversed()) showWarnings(item, { key: `monitors/${item.id}`, subject: item.name });
     go(organization ? `/?org=${encodeURIComponent(organization)}` : '/');
+    savedAt.value = place.value;
+    awaitFirstResults(created.items);
   }
   const problem = error ?? refused,
     wrong = problem?.mistakes.find((x) => x.path.endsWith('.organization'));
