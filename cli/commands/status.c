@@ -157,12 +157,17 @@ static void print_troubles(struct cli *cli, const json_t *status)
 	const json_t *zones = value_at(status, "unknown_time_zones");
 	for (size_t i = 0; i < json_array_size(zones); i++)
 		evidence_line(cli, "time zone", json_string_value(json_array_get(zones, i)));
+	const json_t *endless = value_at(status, "endless_maintenances");
+	for (size_t i = 0; i < json_array_size(endless); i++)
+		evidence_printf(cli, "maintenance",
+			"%s never ends, so its monitors raise no alert; shorten its 'for', or remove it",
+			json_string_value(json_array_get(endless, i)));
 }
 
 /* Prints how many monitors could not confirm an outage if one more seat were silent. */
 static void print_margin(struct cli *cli, const json_t *status)
 {
-	int64_t none = value_int(status, "margin.none", 0),
+	int64_t none = value_int(status, "margin.none", 0) - value_int(status, "margin.chosen", 0),
 		blind = value_int(status, "margin.blind", 0);
 
 	if (none > 0)

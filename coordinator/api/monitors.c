@@ -491,6 +491,11 @@ static void handle_removal_warnings(struct api_request *r)
 		referrers_children(r->coordinator->registry, &found->m));
 	listings_warn(r->coordinator->registry, &found->m.id, "name", out);
 	emptied_warn_of_removal(r->coordinator->registry, &found->m, caller_scope(r), out);
+	struct review *review = review_new(r);
+
+	review_add_monitor(review, &found->m, NULL);
+	review_finish(review, out);
+	review_free(review);
 	api_reply_json(r, 200, out);
 }
 

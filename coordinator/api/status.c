@@ -15,6 +15,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/installation/installation.h"
 #include "coordinator/notify/deadman.h"
+#include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/zones.h"
 #include "coordinator/signon/provider.h"
 #include "coordinator/store/store_clock.h"
@@ -61,7 +62,8 @@ json_t *monitor_counts_json(const struct verdict_counts *counts, size_t total)
 
 static json_t *margin_json(const struct verdict_counts *counts)
 {
-	return json_pack("{s:I, s:I, s:I, s:I, s:I}", "unproven", (json_int_t)counts->unproven,
+	return json_pack("{s:I, s:I, s:I, s:I, s:I, s:I}", "chosen",
+		(json_int_t)counts->margin_chosen, "unproven", (json_int_t)counts->unproven,
 		"blind", (json_int_t)counts->blind, "none", (json_int_t)counts->margin_0, "one",
 		(json_int_t)counts->margin_1, "more", (json_int_t)counts->margin_more);
 }
@@ -257,7 +259,7 @@ static void handle_status(struct api_request *r)
 	reach_reply(r,
 		json_pack(
 			"{s:s, s:o, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
-			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o, s:o, s:o, s:o, s:o*}",
+			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o, s:o, s:o, s:o, s:o*, s:o*}",
 			"status", status, "single_sign_on", sign_on_json(c), "version",
 			version_of_build, "unknown_time_zones", zones_unknown(c->registry),
 			"started_at", json_time(c->started_wall_ms), "monitors",
@@ -274,7 +276,8 @@ static void handle_status(struct api_request *r)
 			(json_int_t)counts.transitions, "mass_flip", counts.mass_flip,
 			"shared_places", places_list_all(c->verdicts), "installation",
 			installation_json(), "untested_probes", untested_probes_json(c),
-			"door_pins", door_pins_json(c), "reloads", reloads_list(c)));
+			"door_pins", door_pins_json(c), "reloads", reloads_list(c),
+			"endless_maintenances", maintenances_list_endless(c->registry, NULL)));
 }
 
 static const struct route routes[] = {

@@ -170,6 +170,24 @@ bool recurrence_window(const struct recurrence *r, int64_t wall_ms, struct windo
 	return found;
 }
 
+/* Two years have every length of a month, also a February of 28 days. */
+#define CYCLE_MS (INT64_C(2) * 366 * 86400000)
+
+bool recurrence_has_no_gap(const struct recurrence *r, int64_t wall_ms)
+{
+	struct recurrence unbounded = *r;
+	void *held = recurrence_hold(r->zone);
+	int64_t at_wall_ms = wall_ms;
+	struct window w;
+
+	unbounded.from_wall_ms = unbounded.to_wall_ms = -1;
+	while (at_wall_ms < wall_ms + CYCLE_MS && recurrence_window(&unbounded, at_wall_ms, &w) &&
+		w.from_wall_ms <= at_wall_ms)
+		at_wall_ms = w.to_wall_ms;
+	recurrence_let_go(held);
+	return at_wall_ms >= wall_ms + CYCLE_MS;
+}
+
 int recurrence_minute(const char *text)
 {
 	int hour, minute;

@@ -38,6 +38,10 @@ struct window {
  * none, or its zone is not known here. */
 bool recurrence_window(const struct recurrence *r, int64_t wall_ms, struct window *out);
 
+/* Whether each window from WALL_MS on lasts until another one has begun. The bounds of R are
+ * ignored. */
+bool recurrence_has_no_gap(const struct recurrence *r, int64_t wall_ms);
+
 /* The day at WALL_MS by a clock in ZONE, as days since 1970-01-01; and the instant at which such a
  * clock shows MINUTE of DAY, by the rules above. A zone that is not known here is taken for UTC. */
 int64_t recurrence_day(const char *zone, int64_t wall_ms);

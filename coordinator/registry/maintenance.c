@@ -8,10 +8,12 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "quorate/minmax.h"
 
 /* how long an ended maintenance is kept, for reference */
 #define KEEP_MS    (INT64_C(7) * 86400000)
 #define REASON_MAX 500
+#define LISTED_MAX 20
 
 static int check_at(const void *value, const char **why)
 {
@@ -61,25 +63,35 @@ static bool recurs(const struct maintenance *mt)
 	return mt->every.n > 0;
 }
 
-static bool window_at(const struct maintenance *mt, int64_t wall_ms, struct window *out)
+static struct recurrence recurrence_of(const struct maintenance *mt)
 {
-	int64_t from_wall_ms = mt->from_wall_ms;
-	struct recurrence r;
-
-	if (!recurs(mt)) {
-		*out = (struct window){mt->from_wall_ms, mt->to_wall_ms};
-		return wall_ms < mt->to_wall_ms;
-	}
-	if (mt->ended_wall_ms > from_wall_ms)
-		from_wall_ms = mt->ended_wall_ms;
-	r = (struct recurrence){.every = mt->every,
+	return (struct recurrence){.every = mt->every,
 		.minute = recurrence_minute(mt->at),
 		.for_ms = mt->for_ms,
 		.elapsed = true,
 		.zone = mt->zone ? mt->zone : "UTC",
-		.from_wall_ms = from_wall_ms,
+		.from_wall_ms = max_i64(mt->from_wall_ms, mt->ended_wall_ms),
 		.to_wall_ms = mt->to_wall_ms};
+}
+
+static bool window_at(const struct maintenance *mt, int64_t wall_ms, struct window *out)
+{
+	if (!recurs(mt)) {
+		*out = (struct window){mt->from_wall_ms, mt->to_wall_ms};
+		return wall_ms < mt->to_wall_ms;
+	}
+	const struct recurrence r = recurrence_of(mt);
+
 	return recurrence_window(&r, wall_ms, out);
+}
+
+static bool leaves_no_gap(const struct maintenance *mt)
+{
+	if (!recurs(mt))
+		return false;
+	const struct recurrence r = recurrence_of(mt);
+
+	return recurrence_has_no_gap(&r, clock_wall_ms());
 }
 
 /* Updates the current or next window of MT for WALL_MS. */
@@ -145,6 +157,21 @@ int64_t registry_maintenance_ended_at(struct registry *r, const struct monitor *
 			latest_wall_ms = end_wall_ms;
 	}
 	return latest_wall_ms;
+}
+
+json_t *maintenances_list_endless(struct registry *r, const char *scope)
+{
+	char id[ID_TEXT_SIZE];
+	json_t *list = NULL;
+
+	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt) {
+		if (!mt->is_endless || !mt->more || json_array_size(list) == LISTED_MAX ||
+			!object_is_owned(&maintenance_type, mt, scope))
+			continue;
+		list = list ? list : json_array();
+		json_array_append_new(list, json_string(id_format(&mt->id, id)));
+	}
+	return list;
 }
 
 static void announce_change(struct registry *r, struct maintenance *mt, const char *what)
@@ -224,7 +251,28 @@ void maintenance_fill_in_zone(
 		mt->zone = mem_strdup(registry_time_zone(r, ORGANIZATION_DEFAULT));
 }
 
-static void check_recurring(struct maintenance *mt, struct problems *p)
+/* Whether MT silences the same monitors at the same times as OLD, which may be NULL. */
+static bool is_unchanged(const struct maintenance *mt, const struct maintenance *old)
+{
+	static const char *const members[] = {"organization", "monitors", "services", "labels",
+		"match", "from", "to", "for", "every", "at", "zone"};
+	json_t *a = schema_encode(&maintenance_schema, 0, mt),
+	       *b = old ? schema_encode(&maintenance_schema, 0, old) : NULL;
+	bool is_same = true;
+
+	for (size_t i = 0; i < ARRAY_LEN(members); i++) {
+		const json_t *x = json_object_get(a, members[i]),
+			     *y = json_object_get(b, members[i]);
+
+		is_same &= x == y || json_equal(x, y);
+	}
+	json_decref(a);
+	json_decref(b);
+	return is_same;
+}
+
+static void check_recurring(
+	struct maintenance *mt, const struct maintenance *old, struct problems *p)
 {
 	if (!mt->at)
 		problems_add(p, "at", "missing; accepted: a time of day such as 02:00");
@@ -245,6 +293,9 @@ static void check_recurring(struct maintenance *mt, struct problems *p)
 	update_window(mt, mt->created_wall_ms);
 	if (!mt->more)
 		problems_add(p, "every", "no window lies between from and to");
+	else if (leaves_no_gap(mt) && !is_unchanged(mt, old))
+		problems_add(p, "for",
+			"each window lasts until the next one has begun, so its monitors would never alert; accepted: a duration that leaves a gap, such as 30m. For one long window, omit 'every'");
 }
 
 static void check(const struct draft *d, struct problems *p)
@@ -259,13 +310,16 @@ static void check(const struct draft *d, struct problems *p)
 		mt->announced_to = coverage_audience(d->registry, &mt->about, p);
 	maintenance_fill_in_zone(d->registry, mt, old);
 	if (recurs(mt))
-		check_recurring(mt, p);
+		check_recurring(mt, old, p);
 	else
 		check_one_time(mt, p);
 }
 
-static void derive(void *mt)
+static void derive(void *object)
 {
+	struct maintenance *mt = object;
+
+	mt->is_endless = leaves_no_gap(mt);
 	update_window(mt, clock_wall_ms());
 }
 

@@ -32,8 +32,9 @@ struct maintenance {
 	char *source;          /* see SOURCE_FIELD() */
 	bool by_customer;      /* its last author does not act for the provider */
 	/* runtime state, not stored */
-	bool on;   /* within `window` */
-	bool more; /* `window` is current or in the future; false: all windows are over */
+	bool on;         /* within `window` */
+	bool more;       /* `window` is current or in the future; false: all windows are over */
+	bool is_endless; /* it recurs, and its windows leave no gap */
 	struct window window; /* the current window, or else the next */
 	int64_t evaluated_wall_ms;
 };
@@ -51,6 +52,10 @@ const struct maintenance *registry_maintenance_of(struct registry *r, const stru
 int64_t registry_maintenance_until(struct registry *r, const struct monitor *m, int64_t wall_ms);
 /* The end of M's last window that was over at WALL_MS; UNSET: there was none in the week before. */
 int64_t registry_maintenance_ended_at(struct registry *r, const struct monitor *m, int64_t wall_ms);
+
+/* The ids of up to 20 maintenances of SCOPE that leave no gap, as a new list; NULL: there is none.
+ * New ones are rejected, but earlier releases have stored some. */
+json_t *maintenances_list_endless(struct registry *r, const char *scope);
 
 /* Ends the current window of the maintenance ID, for all its monitors. -1: none is current. */
 MUST_CHECK int registry_end_maintenance(

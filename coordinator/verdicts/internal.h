@@ -97,7 +97,7 @@ struct watched_monitor {
 	/* What it adds to the counts of the verdicts: set by counts.c. */
 	struct counted_as {
 		uint8_t state;
-		bool exists, held, blind, margin_0, margin_1, margin_more;
+		bool exists, held, blind, margin_0, margin_1, margin_more, margin_chosen;
 	} counted_as;
 	/* No decisions before hold_until_ms. It follows from verdicts.hold_from_ms, as it was at
 	 * held_from_ms. */

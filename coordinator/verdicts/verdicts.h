@@ -173,6 +173,7 @@ struct verdict_counts {
 	 * more seat, two more, or even more seats fell silent. Counted once a second, without
 	 * monitors that were never checked. */
 	int64_t blind, margin_0, margin_1, margin_more;
+	int64_t margin_chosen; /* those of margin_0 whose own settings leave no seat to spare */
 	int64_t unproven; /* monitors with seats that cannot reach the target, and do not count */
 	bool sight_lost;  /* most probes fell silent at the same time */
 	bool held;        /* the pause after a start */

@@ -77,7 +77,7 @@ static void check_answer(
 	} else if (is_input && !is_record(record, text)) {
 		problems_add(problems, at,
 			"'%.80s' is not a valid %s record; accepted: for example %s, or a "
-			"pattern such as /^10/",
+			"pattern such as /^10/. For another type, set request.record",
 			text, dns_record_names[record], dns_record_forms[record].example);
 	}
 }

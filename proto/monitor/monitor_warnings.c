@@ -9,6 +9,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 /* Such a body fits into one packet with the headers, so no response can precede it. */
 #define SMALL_BODY_BYTES 1000
@@ -25,6 +26,23 @@ static void warn_of_family(const struct monitor *m, const char *path, struct pro
 		problems_add_at(warnings, path, "request.family",
 			"%.60s is not an address of the family '%s', so every check fails", host,
 			address_family_names[m->request->family]);
+}
+
+static void warn_of_url(const struct monitor *m, const char *path, struct problems *warnings)
+{
+	const struct request *r = m->request;
+	char host[MONITOR_HOST_SIZE];
+	int port;
+
+	monitor_named_host(m, host, &port);
+	if (url_scheme_is(m->target, "http") && port == 443)
+		problems_add_at(warnings, path, "target",
+			"port 443 normally expects TLS; begin the target with https://");
+	for (size_t i = 0; i < r->headers.n; i++)
+		if (strcasecmp(r->headers.item[i].name, "Host") == 0 && url_is_https(m->target) &&
+			r->verify && address_family_of(host) != FAMILY_AUTO)
+			problems_add_at(warnings, path, "request.headers",
+				"the Host header does not change the name in the TLS handshake, or the name that the certificate must have; put the name into the target, and the address into request.connect_to");
 }
 
 /* A check that loses all packets is down, so a threshold has to be reached with fewer. */
@@ -204,6 +222,8 @@ void monitor_warn_of_check(const struct monitor *m, const char *path, struct pro
 	if (m->target == NULL)
 		return;
 	warn_of_family(m, path, warnings);
+	if (check_traits(m->type)->target == TARGET_URL)
+		warn_of_url(m, path, warnings);
 	if (m->quorum.second_opinion == SECOND_OPINION_ON)
 		warn_of_second_opinion(m, path, warnings);
 	if (m->type == CHECK_TCP)

@@ -88,8 +88,12 @@ static int decode_duration(const struct decoder *d, const struct schema_place *a
 
 	if (json_is_integer(at->in) ||
 		(text != NULL && *text != '\0' && text[strspn(text, "0123456789")] == '\0')) {
-		schema_refuse(
-			d, at, "needs a unit, for example %ss", schema_show_bare(at->in, found));
+		double n = text ? strtod(text, NULL) : (double)json_integer_value(at->in);
+		bool is_ms = field_bounded(at->f) && n * 1000 > (double)at->f->max &&
+			     n >= (double)at->f->min && n <= (double)at->f->max;
+
+		schema_refuse(d, at, "needs a unit, for example %s%s",
+			schema_show_bare(at->in, found), is_ms ? "ms" : "s");
 		return -1;
 	}
 	if (text == NULL) {

@@ -20,6 +20,9 @@ SHIFTS = [{"name": f"shift{i}", "to": ["chat"], "every": ["day"], "at": f"{2 * i
 ROTA = {"name": "oncall", "members": ["chat"], "from": "2020-01-06"}
 WORKS = {"monitors": [SHOP], "channels": [CHAT]}
 ROUTED = {**WORKS, "routes": [REST]}
+DUTY = {"name": "duty", "webhook": {"secret": "url"}, "format": "pager"}
+PAGES = {"monitors": [SHOP, {**SHOP, "name": "cart"}], "channels": [CHAT, DUTY],
+         "routes": [{"name": "page", "labels": {"team": "web"}, "to": ["chat", "duty"]}, {"name": "quiet", "services": ["test"], "silent": True}, REST]}
 
 # What exists, the change, and its only warning.
 ROWS: list[tuple[dict[str, Any], dict[str, Any], str | None]] = [
@@ -35,6 +38,12 @@ ROWS: list[tuple[dict[str, Any], dict[str, Any], str | None]] = [
     (ROUTED, {"routes": [{**SHIFTS[0], "name": "rest"}, *SHIFTS[1:-1], {**SHIFTS[-1], "for": "1h"}]}, "outside the hours"),
     ({**WORKS, "routes": [{"name": "web", "services": ["shop"], "to": ["chat"]}]},
      {"monitors": [{**SHOP, "name": "wiki", "service": "wiki"}]}, "no route would select"),
+    (PAGES, {"monitors": [{**SHOP, "labels": {"team": "www"}}]}, "no longer wake anybody"),
+    (PAGES, {"monitors": [{**SHOP, "labels": {"team": "web", "tier": "1"}}]}, None),
+    (PAGES, {"monitors": [{**SHOP, "name": "wiki", "labels": {}}]}, None),
+    (PAGES, {"routes": [{**OFFICE, "name": "page", "labels": {"team": "web"}, "to": ["duty"]}]}, r"no longer wake anybody.*Monitors \(2\)"),
+    (PAGES, {"monitors": [{**SHOP, "service": "test"}]}, "a silent route now selects it"),
+    (PAGES, {"channels": [{**DUTY, "kinds": ["down"]}]}, "only the kind down"),
     (ROUTED, {"channels": [PAGER]}, "channel does not yet get alerts"),
     (ROUTED, {"rotas": [ROTA]}, "rota does not yet get alerts"),
     (ROUTED, {"routes": [{"name": "web", "labels": {"team": "wbe"}, "to": ["chat"]}]}, "has the label team=wbe"),

@@ -91,7 +91,7 @@ BEGIN {
 	allow("coordinator/jobs", "calendar registry explain alerts verdicts")
 	allow("coordinator/reports", "core calendar store registry explain alerts verdicts")
 	allow("coordinator/statuspages", "core calendar store registry explain notify alerts verdicts reports")
-	allow("coordinator/api/warnings", "core calendar registry notify alerts fleet api/http")
+	allow("coordinator/api/warnings", "core calendar registry notify alerts verdicts fleet api/http")
 	allow("coordinator/api", "core calendar store registry signon lists explain notify alerts api/http api/pages api/warnings verdicts fleet door cluster installation jobs reports statuspages messages")
 	allow("coordinator/api/overview", "store registry explain alerts api/http verdicts api")
 	allow("coordinator/backup", "store store/sqlite store/postgres installation")

@@ -81,6 +81,7 @@ OBJECT(door) = {
 	{"unaware", "[text]", "Probes that do not know the next pin yet."},
 	END};
 OBJECT(margin) = {{"blind", "integer", NULL}, {"none", "integer", NULL}, {"one", "integer", NULL}, {"more", "integer", NULL},
+	{"chosen?", "integer", "Those of none whose own regions or quorum leave no seat to spare."},
 	{"unproven?", "integer", "Monitors that are judged without the seats that cannot reach the target."}, END};
 OBJECT(open_alerts) = {{"open", "integer", NULL}, {"reach_nobody?", "integer", "How many of them no channel has received or will receive."}, END};
 OBJECT(results_room) = {
@@ -216,6 +217,7 @@ OBJECT(status) = {
 	{"outbox?", "outbox", NULL},
 	{"heartbeats?", "[heartbeat]", NULL},
 	{"untested_probes?", "[{text}]", "The name and version of each probe that is older than the previous release."},
+	{"endless_maintenances?", "[id]", "Up to 20 recurring maintenances whose windows leave no gap. Absent if there is none."},
 	{"unknown_time_zones?", "[text]", "Up to 20 stored objects whose time zone this machine does not have."},
 	{"link?", "{integer}", "Counters of the connections with probes."},
 	{"door?", "door_state|null", "null: it has none."},

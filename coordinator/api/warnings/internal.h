@@ -60,6 +60,10 @@ void incidents_examine_receivers(
 /* SECRET of the organization of RC has another value. */
 void incidents_examine_secret(struct review *v, const struct receivers *rc, const char *secret);
 
+/* ---- links.c */
+/* NOW is NULL if the monitor is removed. */
+void links_examine(struct review *v, const struct monitor *old, const struct monitor *now);
+
 /* ---- unchecked.c */
 void unchecked_examine(struct review *v, const struct monitor *old, const struct monitor *now);
 

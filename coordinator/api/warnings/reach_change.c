@@ -6,6 +6,7 @@
 #include "coordinator/api/warnings/route_hours.h"
 #include "coordinator/registry/receivers/consequences.h"
 #include "coordinator/registry/receivers/customer_routes.h"
+#include "coordinator/registry/receivers/silent_routes.h"
 #include "coordinator/registry/object.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/buf.h"
@@ -30,7 +31,7 @@ struct changed_receivers {
 /* What the planner says about the monitors that one combination of routes selects. */
 struct class_verdict {
 	UT_hash_handle hh;
-	uint64_t unreached; /* a bit for each instant */
+	uint64_t unreached, woken; /* a bit for each instant */
 	bool is_silent, is_routed;
 	json_t *lost_channels; /* see struct reach_loss */
 	char selection[];      /* a character for each route */
@@ -222,6 +223,17 @@ static void note_reached_channels(struct class_verdict *v, json_t *recipients)
 	json_decref(recipients);
 }
 
+static bool has_waking_recipient(const struct planner_history *history)
+{
+	for (size_t i = 0; i < history->n_recipients; i++) {
+		const struct planner_target *channel = history->recipients[i].target;
+
+		if (channel && (channel->is_pager || channel->reach >= REACH_BOTH))
+			return true;
+	}
+	return false;
+}
+
 static void run_planner(const struct reach_change *x, struct organization_reach *o, enum side side,
 	const struct monitor *m, struct class_verdict *v)
 {
@@ -236,6 +248,8 @@ static void run_planner(const struct reach_change *x, struct organization_reach 
 
 		if (routing_run(routing, &alert, &history, o->instant_wall_ms[i]).reaches_nobody)
 			v->unreached |= UINT64_C(1) << i;
+		else if (has_waking_recipient(&history))
+			v->woken |= UINT64_C(1) << i;
 		routing_clear_history(&history);
 		if (v->lost_channels)
 			note_reached_channels(
@@ -286,6 +300,19 @@ static enum reach_gap gap_of(const struct reach_change *x, const struct organiza
 	return consequences_has_routes(rc) && !v->is_routed ? GAP_NO_ROUTE : GAP_FILTERS;
 }
 
+/* A silent route, or the label of "Notify nobody", is an explicit wish. An edit that happens to
+ * match an existing silent route may not be. */
+static bool becomes_silent(
+	const struct reach_change *x, const struct monitor *now, const struct class_verdict *before)
+{
+	if (before->is_silent || find_changed(x, now->organization) ||
+		find_changed(x, ORGANIZATION_DEFAULT))
+		return false;
+	const struct alert_route *route = silence_for(x->c->registry, x->scope, now);
+
+	return route && !silent_route_is_of_label(route);
+}
+
 /* OLD is NULL if the monitor's gaps are all new. */
 static void compare_monitor(struct reach_change *x, const struct monitor *old,
 	const struct monitor *now, bool is_changed)
@@ -293,15 +320,18 @@ static void compare_monitor(struct reach_change *x, const struct monitor *old,
 	const struct organization_reach *o = get_organization(x, now->organization);
 	const struct class_verdict *after = judge_monitor(x, AFTER, now);
 
-	if (after->unreached == 0 && json_object_size(after->lost_channels) == 0)
-		return;
 	const struct class_verdict *before = old ? judge_monitor(x, BEFORE, old) : NULL;
 	uint64_t known = before && !o->has_new_channel ? before->unreached : 0;
-	const struct reach_loss loss = {.monitor = now,
+	struct reach_loss loss = {.monitor = now,
 		.is_changed = is_changed,
 		.gap = after->unreached & ~known ? gap_of(x, o, after) : GAP_NONE,
 		.lost_channels = before && !before->is_silent ? after->lost_channels : NULL};
 
+	if (before && after->is_silent && becomes_silent(x, now, before))
+		loss.gap = GAP_SILENT;
+	else if (before && !after->is_silent && loss.gap == GAP_NONE &&
+		 json_object_size(loss.lost_channels) == 0 && before->woken & ~after->woken)
+		loss.gap = GAP_NO_WAKING;
 	x->fn(x->arg, &loss);
 }
 

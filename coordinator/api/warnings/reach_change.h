@@ -11,14 +11,16 @@
 #include "coordinator/coordinator.h"
 #include "coordinator/registry/receivers/receivers.h"
 
-/* Why an outage would notify nobody. */
+/* Why an outage would notify nobody, or wake nobody. */
 enum reach_gap {
 	GAP_NONE,
 	GAP_NO_CHANNEL_YET,
 	GAP_NO_CHANNEL, /* the change removes the last one */
 	GAP_NO_ROUTE,
-	GAP_FILTERS, /* the kinds, severities or reasons of its routes or channels */
-	GAP_HOURS    /* at some times */
+	GAP_FILTERS,  /* the kinds, severities or reasons of its routes or channels */
+	GAP_HOURS,    /* at some times */
+	GAP_SILENT,   /* an edit of the monitor lets a silent route select it */
+	GAP_NO_WAKING /* somebody is still informed, but nobody is woken any more */
 };
 
 struct reach_loss {

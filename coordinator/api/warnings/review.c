@@ -56,6 +56,8 @@ void review_add_monitor(struct review *v, const struct monitor *old, const struc
 {
 	if (now)
 		unchecked_examine(v, old, now);
+	if (old)
+		links_examine(v, old, now);
 	reach_change_add_monitor(v->reach, old, now);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The warnings about outages that would notify nobody, or fewer channels after a first route. */
+/* The warnings about outages that would notify or wake nobody, or fewer channels after a first route. */
 #include "coordinator/api/warnings/internal.h"
 
 #include "coordinator/registry/receivers/customer_routes.h"
@@ -33,6 +33,12 @@ static const char *gap_text(enum reach_gap gap)
 	case GAP_HOURS:
 		return tr(
 			"outside the hours of its routes, none would select an outage; add a default route ('default: true') for the other times");
+	case GAP_SILENT:
+		return tr(
+			"a silent route now selects it, so an outage would notify nobody; check its service and labels");
+	case GAP_NO_WAKING:
+		return tr(
+			"an outage would no longer wake anybody, because no route leads it to a pager, a phone or a push channel; check its service and labels, and the routes");
 	default:
 		return tr(
 			"its routes or channels would filter out an outage; their kinds must include down, and their severities critical");

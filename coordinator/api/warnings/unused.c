@@ -122,6 +122,19 @@ static bool only_wakes(const json_t *channel)
 	return type && type->reach == REACH_WAKES;
 }
 
+static void examine_kinds(const struct receivers_versions *s, const json_t *channel)
+{
+	const json_t *kinds = json_object_get(channel, "kinds");
+	const char *name = member_text(channel, "name");
+
+	if (json_array_size(kinds) == 1 && list_has_text(kinds, alert_kind_names[ALERT_DOWN]) &&
+		only_wakes(channel) && is_written(s, "channels", name))
+		findings_add(s->review,
+			&(struct warning_subject){"channel", s->now->organization, name, NULL},
+			"kinds",
+			tr("with only the kind down, this pager misses the alert that all probes are lost, and a webhook also misses partial outages; remove 'kinds', because warnings do not page anyway"));
+}
+
 /* A silent route may wait for its first monitor. */
 static void examine_route(const struct receivers_versions *s, const struct alert_route *route)
 {
@@ -152,6 +165,8 @@ void unused_examine(struct review *v, const struct receivers *old, const struct 
 	json_array_foreach (after, i, name)
 		examine_unused(&s, json_string_value(name),
 			list_has_text(before, json_string_value(name)));
+	for (i = 0; i < json_array_size(now->channels); i++)
+		examine_kinds(&s, json_array_get(now->channels, i));
 	for (i = 0; i < now->routes.n; i++)
 		examine_route(&s, (const struct alert_route *)now->routes.item + i);
 	json_decref(before);

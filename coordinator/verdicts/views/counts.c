@@ -13,6 +13,7 @@ static void adjust_counts(struct verdicts *v, const struct counted_as *as, int64
 	v->counts.margin_0 += n * as->margin_0;
 	v->counts.margin_1 += n * as->margin_1;
 	v->counts.margin_more += n * as->margin_more;
+	v->counts.margin_chosen += n * as->margin_chosen;
 	v->n_held += n * as->held;
 }
 
@@ -20,6 +21,18 @@ void counts_remove_monitor(struct watched_monitor *wd)
 {
 	adjust_counts(wd->v, &wd->counted_as, -1);
 	wd->counted_as = (struct counted_as){0};
+}
+
+/* Whether the monitor has all the seats that it asks for, and its quorum needs each of them. */
+static bool has_chosen_no_margin(const struct watched_monitor *wd)
+{
+	const struct monitor *m = &wd->entry->m;
+	const struct quorum_rule *rule = &wd->w->rule.quorum;
+	bool names_seats = m->regions.n == (size_t)rule->seats;
+
+	for (size_t i = 0; i < m->regions.n; i++)
+		names_seats &= m->regions.item[i][0] != '*' && m->regions.item[i][0] != '@';
+	return rule->down == rule->seats && (names_seats || m->quorum.seats == rule->seats);
 }
 
 void counts_update(struct watched_monitor *wd)
@@ -35,6 +48,7 @@ void counts_update(struct watched_monitor *wd)
 		.margin_0 = was_checked && wd->margin == 0,
 		.margin_1 = was_checked && wd->margin == 1,
 		.margin_more = was_checked && wd->margin > 1,
+		.margin_chosen = was_checked && wd->margin == 0 && has_chosen_no_margin(wd),
 	};
 	adjust_counts(wd->v, &wd->counted_as, 1);
 }
