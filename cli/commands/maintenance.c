@@ -286,6 +286,22 @@ static void print_ended(struct cli *cli, const json_t *mt)
 	free(window);
 }
 
+static int command_maintenance_end(struct cli *cli, const struct args *args)
+{
+	json_t *body = cli_coverage(cli, args);
+
+	if (!body)
+		return CLI_USAGE;
+	if (json_object_size(body) > 1 || (args->n_operands != 1 && json_object_size(body) > 0))
+		return cli_show(cli, cli_call(cli, body, "POST /maintenances/end"), print_ended);
+	json_decref(body);
+	if (args->n_operands == 0)
+		return cli_usage(cli,
+			"maintenance end: nothing is selected; accepted: an id, or the monitors, --service, --label and --org of 'maintenance start'");
+	return cli_show(cli, cli_call(cli, NULL, "POST /maintenances/%s/end", args->operand[0]),
+		print_ended);
+}
+
 static void add_row(struct table *t, const json_t *mt)
 {
 	char *scope = cli_coverage_words(mt), *when = cli_schedule_words(mt),
@@ -330,6 +346,11 @@ static const struct cli_option maintenance_start_options[] = {
 	{0},
 };
 
+static const struct cli_option maintenance_end_options[] = {
+	MAINTENANCE_SCOPE,
+	{0},
+};
+
 static const struct cli_option maintenance_add_options[] = {
 	MAINTENANCE_SCOPE,
 	ANNOUNCE,
@@ -368,9 +389,10 @@ const struct command maintenance_commands[] = {
 			"the present ones; labels are merged by name."},
 	{"maintenance", "edit", "ID", 1, 1, .call = "PUT /maintenances/%s", .run = edit_run,
 		.summary = "Edit a maintenance in your editor"},
-	{"maintenance", "end", "ID", 1, 1, .call = "POST /maintenances/%s/end", .print = print_ended,
+	{"maintenance", "end", "[ID | MONITOR...]", 0, ARGS_MAX, .options = maintenance_end_options, .run = command_maintenance_end,
 		.summary = "End the current maintenance window",
-		.details = "ID may also be a monitor, if the maintenance covers only that one. The monitors "
+		.details = "  quorate maintenance end --service shop --label env=staging\n\n"
+			"It ends the window that was started with the same selectors, and none if several were; --reason tells those apart. The monitors "
 			"are checked, and remaining failures raise alerts."},
 	{"maintenance", "list", .call = "GET /maintenances", .columns = columns, .add_row = add_row,
 		.empty = "No maintenance is planned: quorate maintenance start MONITOR --for 2h",

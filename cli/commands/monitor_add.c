@@ -3,7 +3,7 @@
 #include "cli/client/client.h"
 #include "cli/commands/change.h"
 #include "cli/commands/first_results.h"
-#include "cli/commands/job_script.h"
+#include "cli/commands/job_curl.h"
 #include "cli/commands/list_file.h"
 #include "cli/commands/monitor_flags.h"
 #include "coordinator/lists/list.h"
@@ -60,7 +60,7 @@ static void tell_address(struct cli *cli, const json_t *monitor)
 			"Its job must report to the following secret URL; 'quorate monitor heartbeat %s --script' prints a script for that.",
 			value_text(monitor, "id", ""));
 		text_printf(cli->out, "%s\n", value_text(job, "address", ""));
-		job_script_note_curl(cli, job);
+		job_curl_note(cli, job);
 	}
 	json_decref(job);
 }

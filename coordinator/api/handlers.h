@@ -164,6 +164,7 @@ extern const struct schema pause_request_schema; /* {"for", "until", "reason", "
 extern const struct schema resume_request_schema;
 
 /* ---- maintenances.c */
+extern const struct schema maintenance_selection_schema;
 struct coverage;
 /* Adds to OUT the names of the monitors that C names, and how many it covers. */
 void coverage_describe(struct registry *r, const struct coverage *c, json_t *out);

@@ -4,6 +4,7 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/maintenance.h"
+#include "proto/base/text.h"
 
 #include <string.h>
 
@@ -67,42 +68,93 @@ static json_t *maintenance_json(struct api_request *r, const void *object, bool 
 
 /* ---- finding */
 
+/* The windows in progress that a request may mean. */
+struct candidates {
+	const struct maintenance *first[2];
+	size_t n;
+};
+
+static void add_candidate(struct candidates *c, const struct maintenance *mt)
+{
+	if (c->n < ARRAY_LEN(c->first))
+		c->first[c->n] = mt;
+	c->n++;
+}
+
+/* Returns NULL after responding, if C has several. Ending the wrong one would page for the work of
+ * somebody else. */
+static const struct maintenance *only_candidate(struct api_request *r, const struct candidates *c)
+{
+	char a[ID_TEXT_SIZE], b[ID_TEXT_SIZE];
+
+	if (c->n == 1)
+		return c->first[0];
+	api_refuse(r, 409, "ambiguous",
+		"%zu windows in progress match, such as %s and %s, so none was ended; end one by its id, or give its reason too",
+		c->n, id_format(&c->first[0]->id, a), id_format(&c->first[1]->id, b));
+	return NULL;
+}
+
 static bool is_for_alone(const struct maintenance *mt, const char *id)
 {
 	return mt->about.monitors.n == 1 && mt->about.services.n == 0 && mt->about.labels.n == 0 &&
 	       strcmp(mt->about.monitors.item[0], id) == 0;
 }
 
-/* Finds the maintenance that is under way for the monitor TEXT. */
-static struct maintenance *find_by_monitor(struct api_request *r, const char *text)
+/* Finds the windows in progress for only the monitor TEXT. Recurring ones count if there is no other. */
+static struct candidates find_by_monitor(struct api_request *r, const char *text)
 {
 	struct registry *registry = r->coordinator->registry;
 	const struct registered *monitor = registry_monitor_find(registry, caller_scope(r), text);
+	struct candidates once = {0}, recurring = {0};
 	char id[ID_TEXT_SIZE];
 
 	if (!monitor)
-		return NULL;
+		return once;
 	id_format(&monitor->m.id, id);
-	OBJECTS_FOREACH (registry, &maintenance_type, struct maintenance, mt)
+	OBJECTS_FOREACH (registry, &maintenance_type, const struct maintenance, mt)
 		if (mt->on && object_is_owned(&maintenance_type, mt, caller_scope(r)) &&
 			is_for_alone(mt, id))
-			return mt;
+			add_candidate(mt->every.n > 0 ? &recurring : &once, mt);
+	return once.n > 0 ? once : recurring;
+}
+
+/* Returns NULL after responding. */
+static const struct maintenance *find(struct api_request *r)
+{
+	const struct maintenance *mt = objects_find(
+		r->coordinator->registry, &maintenance_type, caller_scope(r), r->params[0]);
+
+	if (mt)
+		return mt;
+	const struct candidates found = find_by_monitor(r, r->params[0]);
+
+	if (found.n > 0)
+		return only_candidate(r, &found);
+	api_refuse(r, 404, "not-found",
+		"there is no maintenance with that id, and none in progress for only the "
+		"monitor of that name; 'quorate maintenance list' shows their ids");
 	return NULL;
 }
 
-/* Returns NULL after answering 404. */
-static struct maintenance *find(struct api_request *r)
+/* The single window in progress that was started with the selector and reason of WANTED. Returns
+ * NULL after responding. */
+static const struct maintenance *find_by_selector(
+	struct api_request *r, const struct maintenance *wanted)
 {
-	struct maintenance *mt = objects_find(
-		r->coordinator->registry, &maintenance_type, caller_scope(r), r->params[0]);
+	struct candidates found = {0};
 
-	if (!mt)
-		mt = find_by_monitor(r, r->params[0]);
-	if (!mt)
-		api_refuse(r, 404, "not-found",
-			"there is no maintenance with that id, and none in progress for only the "
-			"monitor of that name; 'quorate maintenance list' shows their ids");
-	return mt;
+	OBJECTS_FOREACH (r->coordinator->registry, &maintenance_type, const struct maintenance, mt)
+		if (mt->on && mt->every.n == 0 &&
+			object_is_owned(&maintenance_type, mt, caller_scope(r)) &&
+			coverage_equal(&mt->about, &wanted->about) &&
+			(!wanted->reason || text_same(mt->reason, wanted->reason)))
+			add_candidate(&found, mt);
+	if (found.n > 0)
+		return only_candidate(r, &found);
+	api_refuse(r, 404, "not-found",
+		"no window that was started with these selectors is in progress; 'quorate maintenance list' shows the windows");
+	return NULL;
 }
 
 /* ---- the routes */
@@ -117,12 +169,8 @@ static void handle_maintenance_put(struct api_request *r)
 			object_stored_cb);
 }
 
-static void handle_maintenance_end(struct api_request *r)
+static void end_window(struct api_request *r, const struct maintenance *mt)
 {
-	const struct maintenance *mt = find(r);
-
-	if (!mt)
-		return;
 	if (registry_end_maintenance(
 		    r->coordinator->registry, &mt->id, r->key->name, object_stored_cb, r) == -1)
 		api_refuse(r, 409, "not-under-way",
@@ -130,6 +178,51 @@ static void handle_maintenance_end(struct api_request *r)
 				? "no window of this maintenance is in progress; remove it if it is no "
 				  "longer needed"
 				: "this maintenance has already ended");
+}
+
+static void handle_maintenance_end(struct api_request *r)
+{
+	const struct maintenance *mt = find(r);
+
+	if (mt)
+		end_window(r, mt);
+}
+
+// clang-format off
+static const struct field selection_fields[] = {
+	COVERAGE_PERIOD_FIELDS(offsetof(struct maintenance, about)),
+	{.name = "reason", .type = FIELD_STRING, .offset = offsetof(struct maintenance, reason), .min = 1, .max = MAINTENANCE_REASON_MAX,
+		.doc = "Only a window with this reason."},
+};
+const struct schema maintenance_selection_schema = {.name = "selection", .fields = selection_fields,
+	.n_fields = ARRAY_LEN(selection_fields), .size_bytes = sizeof(struct maintenance)};
+// clang-format on
+
+static void handle_selected_end(struct api_request *r)
+{
+	struct maintenance wanted = {0};
+	struct problems problems = {0};
+	const struct draft draft = {.registry = r->coordinator->registry,
+		.scope = caller_scope(r),
+		.in = r->body,
+		.object = &wanted};
+	const struct maintenance *mt = NULL;
+	bool dry_run;
+
+	if (!query_bool(r, "dry_run", &dry_run))
+		return;
+	if (schema_decode(
+		    &maintenance_selection_schema, SCHEMA_STRICT, r->body, &wanted, &problems) == 0)
+		coverage_check_draft(&draft, &maintenance_type, &wanted.about, &problems);
+	if (problems.total)
+		reply_invalid(r, &problems);
+	else
+		mt = find_by_selector(r, &wanted);
+	schema_clear(&maintenance_selection_schema, &wanted);
+	if (mt && dry_run)
+		api_reply_json(r, 200, object_json(r, mt, false));
+	else if (mt)
+		end_window(r, mt);
 }
 
 static const struct object_view view = {.type = &maintenance_type,
@@ -154,6 +247,10 @@ static const struct route routes[] = {
 	{"POST", API_V1 "/maintenances/{maintenance}/end", "endMaintenance", ROLE_RESPONDER, handle_maintenance_end,
 		.by_organization = true, .gives = "maintenance", .statuses = "409 503", .view = &view,
 		.summary = "Ends the current window: its monitors are checked again, and failures are notified. By id, or by monitor if the window covers only that one."},
+	{"POST", API_V1 "/maintenances/end", "endSelectedMaintenance", ROLE_RESPONDER, handle_selected_end, .by_organization = true,
+		.query = "dry_run", .takes = "maintenance_selection", .body_max_bytes = BODY_LARGE_BYTES, .gives = "maintenance",
+		.statuses = "404 409 422 503", .view = &view,
+		.summary = "Ends the one-time window in progress that has exactly this selector. If several have it, none is ended."},
 	{"DELETE", API_V1 "/maintenances/{maintenance}", "deleteMaintenance", ROLE_RESPONDER, object_delete,
 		.by_organization = true, .statuses = "412 422 503", .view = &view,
 		.summary = "Removes a maintenance with all its windows, including the current one."},

@@ -7,6 +7,8 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/jobs/jobs.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "proto/job_script.h"
 #include "proto/base/member.h"
 #include "proto/base/url.h"
 
@@ -161,6 +163,23 @@ static json_t *alternatives_json(const struct coordinator *c, const char *url, c
 	return list;
 }
 
+/* JSON null if the address of JOB cannot be quoted. */
+static json_t *script_json(const json_t *job)
+{
+	char *text = NULL;
+	size_t size_bytes;
+	FILE *out = open_memstream(&text, &size_bytes);
+
+	ensure(out);
+	int error = job_script_print(out, job);
+
+	ensure(fclose(out) == 0);
+	json_t *script = error ? json_null() : json_string(text);
+
+	free(text);
+	return script;
+}
+
 static void describe(struct api_request *r, const struct id *monitor)
 {
 	char *url = url_for_jobs(r->coordinator);
@@ -171,6 +190,8 @@ static void describe(struct api_request *r, const struct id *monitor)
 		json_object_set_new(job, "door_pins", door_pins_json(r->coordinator));
 		json_object_set_new(job, "alternatives",
 			alternatives_json(r->coordinator, url, member_text(job, "address")));
+		if (text_same(api_query(r, "script"), "true"))
+			json_object_set_new(job, "script", script_json(job));
 		api_reply_json(r, 200, job);
 	} else {
 		api_refuse(r, 409, "no-heartbeat",
@@ -183,8 +204,9 @@ static void describe(struct api_request *r, const struct id *monitor)
 static void handle_heartbeat_get(struct api_request *r)
 {
 	const struct registered *found = find_monitor(r);
+	bool has_script;
 
-	if (found)
+	if (found && query_bool(r, "script", &has_script))
 		describe(r, &found->m.id);
 }
 
@@ -211,7 +233,8 @@ static void handle_heartbeat_renew(struct api_request *r)
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/monitors/{monitor}/heartbeat", "getHeartbeat", ROLE_EDITOR,
-		handle_heartbeat_get, .by_organization = true, .gives = "job", .statuses = "409",
+		handle_heartbeat_get, .by_organization = true, .query = "script", .gives = "job",
+		.statuses = "409",
 		.summary =
 			"The state of a heartbeat monitor's job, and the URL to which it reports."},
 	{"POST", API_V1 "/monitors/{monitor}/heartbeat/address", "renewHeartbeatAddress",

@@ -58,6 +58,8 @@ size_t coverage_each_staged(struct registry *r, const struct coverage *c,
 	void (*visit)(void *arg, const struct monitor *m), void *arg);
 /* The number of monitors that coverage_each() would examine. */
 size_t coverage_cost(struct registry *r, const struct coverage *c);
+/* Whether A and B have the same criteria, in any order. Both have passed coverage_check_draft(). */
+bool coverage_equal(const struct coverage *a, const struct coverage *b);
 /* Whether C has several criteria, of which one is enough. */
 bool coverage_is_union(const struct coverage *c);
 /* The names of the organizations that have such monitors, sorted. A new reference. */

@@ -143,3 +143,34 @@ void coverage_warn_of_defaults(struct registry *r, const char *scope, const stru
 			json_string(tr(
 				"a monitor is selected if it matches any one of monitors, services and labels; 'match: all' (--match all) requires all of them")));
 }
+
+static bool has_strings(const struct strings *all, const struct strings *some)
+{
+	for (size_t i = 0; i < some->n; i++)
+		if (!strings_have(all, some->item[i]))
+			return false;
+	return true;
+}
+
+static bool has_label(const struct pairs *labels, const struct pair *wanted)
+{
+	for (size_t i = 0; i < labels->n; i++)
+		if (text_same(labels->item[i].name, wanted->name))
+			return text_same(labels->item[i].value, wanted->value);
+	return false;
+}
+
+bool coverage_equal(const struct coverage *a, const struct coverage *b)
+{
+	bool is_same = (a->organization == b->organization ||
+			       text_same(a->organization, b->organization)) &&
+		       coverage_is_union(a) == coverage_is_union(b) && a->labels.n == b->labels.n &&
+		       has_strings(&a->services, &b->services) &&
+		       has_strings(&b->services, &a->services) &&
+		       has_strings(&a->monitors, &b->monitors) &&
+		       has_strings(&b->monitors, &a->monitors);
+
+	for (size_t i = 0; is_same && i < a->labels.n; i++)
+		is_same = has_label(&b->labels, &a->labels.item[i]);
+	return is_same;
+}

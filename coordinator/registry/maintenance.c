@@ -12,7 +12,6 @@
 
 /* how long an ended maintenance is kept, for reference */
 #define KEEP_MS    (INT64_C(7) * 86400000)
-#define REASON_MAX 500
 #define LISTED_MAX 20
 
 static int check_at(const void *value, const char **why)
@@ -39,8 +38,8 @@ static const struct field fields[] = {
 		.doc = "With every: the time of day, such as 02:00."},
 	{.name = "zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(zone), .min = 1, .max = 64,
 		.doc = "With every: the IANA time zone of that time, such as Asia/Tokyo. If omitted, it is the zone that it has already, else that of its organization, else that of `default`, else UTC."},
-	{.name = "reason", .type = FIELD_STRING, .offset = OF(reason), .min = 1, .max = REASON_MAX, .doc = "What for."},
-	{.name = "announce", .type = FIELD_STRING, .offset = OF(announce), .min = 1, .max = REASON_MAX,
+	{.name = "reason", .type = FIELD_STRING, .offset = OF(reason), .min = 1, .max = MAINTENANCE_REASON_MAX, .doc = "What for."},
+	{.name = "announce", .type = FIELD_STRING, .offset = OF(announce), .min = 1, .max = MAINTENANCE_REASON_MAX,
 		.doc = "The announcement on status pages, shown from two weeks before until it ends; none if omitted."},
 	{.name = "announced_to", .type = FIELD_STRING, .offset = OF(announced_to), .flags = FIELD_READONLY,
 		.doc = "Without organization: the one whose monitors matched when it was created. Only its status pages show the text."},

@@ -13,6 +13,7 @@
 #include "coordinator/registry/object.h"
 
 #define MAINTENANCES_MAX       1000 /* of one organization */
+#define MAINTENANCE_REASON_MAX 500
 #define MAINTENANCE_FOR_MIN_MS INT64_C(1000)
 #define MAINTENANCE_FOR_MAX_MS (INT64_C(366) * 86400000)
 

@@ -7,14 +7,15 @@ from typing import Any
 
 import yaml
 
-from lab import ROOT, Lab, check, equal, read, wait_for
+from lab import ROOT, Lab, check, equal, free_port, read, wait_for
 from needs import needs
-from peers import Receiver
+from peers import Nginx, Receiver, certificates, server
 from prometheus import RULES, Prometheus, promtool, scrape_of
 from test_link import with_door
 
 UNIT_TESTS = os.path.join(ROOT, "tests/e2e/prometheus-rules-test.yml")
 DASHBOARD = os.path.join(ROOT, "packaging/monitoring/grafana-dashboard.json")
+SITES = os.path.join(ROOT, "packaging/monitoring/grafana-sites.json")
 
 
 def rules() -> list[dict[str, Any]]:
@@ -78,3 +79,42 @@ def test_monitoring_metrics(lab: Lab) -> None:
     active = lambda: [a for a in prometheus.get("alerts")["alerts"] if a["labels"]["alertname"] == "QuorateProbeNotVoting"]
     alert = wait_for(active, "the alert about a probe that has ended", 60)[0]
     equal(alert["annotations"]["summary"], f"The probe {probes[0].name} in {alert['labels']['region']} does not vote", "its summary")
+
+
+@needs("monitoring", "peers", seconds=15)
+def test_monitoring_sites(lab: Lab) -> None:
+    """Prometheus runs each query of the dashboard for sites, for all monitors and for those that its variables select. Grafana is not run."""
+    ca, cert, key = certificates(lab, days=90)
+    port = free_port()
+    Nginx(lab, "web", [server(f"127.0.0.1:{port}", "location /broken { return 503; } location / { return 200; }", tls=(cert, key))]).start(("127.0.0.1", port))
+    c = lab.coordinator().start()
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", allow=["127.0.0.0/8", "::1"], env={"SSL_CERT_FILE": ca}).start())
+    c.api.must("POST", "/api/v1/apply", {"monitors": [
+        {"name": name, "organization": organization, "http": f"https://localhost:{port}/{path}", "interval": "5s", **more}
+        for name, organization, path, more in (("shop", "default", "", {"service": "web"}), ("wiki", "default", "", {}), ("shop", "acme", "broken", {"service": "web"}))]})
+    wait_for(lambda: sorted(m["state"] for m in c.api.items("/api/v1/monitors")) == ["down", "up", "up"], "the states", 30)
+    prometheus, dashboard = Prometheus(lab, scrape_of(lab, c, [])), json.loads(read(SITES))
+    variables = {variable["name"]: variable for variable in dashboard["templating"]["list"]}
+
+    def filled(query: str, **values: str) -> str:
+        return re.sub(r"\$\{?(\w+)(?::pipe\})?", lambda name: "1h" if name[1] == "__range" else values.get(name[1], variables[name[1]]["allValue"]), query)
+
+    def shown(**values: str) -> list[list[tuple[str, int]]]:
+        """For each panel, the labels and values of its series. A response time depends on the machine, so it is 0."""
+        return [sorted(("/".join(sorted(labels.values())), 0 if "region" in labels else round(value))
+                       for labels, value in prometheus.values(filled(panel["targets"][0]["expr"], **values)))
+                for panel in dashboard["panels"]]
+
+    wait_for(lambda: prometheus.query("quorate_monitor_info"), "a scrape")
+    organizations = prometheus.query(re.findall(r"query_result\((.*)\)", variables["organization"]["query"])[0])
+    pattern = variables["organization"]["regex"].strip("/").replace("(?<", "(?P<")
+    choices = {text: value for labels in organizations for value, text in re.findall(pattern, f'{{organization="{labels["organization"]}"}}')}
+    equal(sorted(choices), ["acme", "default"], "the organizations")
+    for name, expected in ("service", {"web"}), ("monitor", {"shop", "wiki"}):
+        selector, label = re.findall(r"label_values\((.*), (\w+)\)", filled(variables[name]["query"], organization=choices["default"]))[0]
+        equal({labels[label] for labels in prometheus.query(selector) if label in labels}, expected, f"the values of {name}")
+    equal(shown(), [[("", 2)], [("", 1)], [("", 0)], [("acme/shop", 3), ("shop", 1), ("wiki", 1)], [("tokyo", 0)], [("acme/shop", 0), ("shop", 1), ("wiki", 1)],
+                    [("acme/shop", 90), ("shop", 90), ("wiki", 90)]], "all monitors")
+    equal(shown(organization=choices["default"], service="web"),
+          [[("", 1)], [("", 0)], [("", 0)], [("shop", 1)], [("tokyo", 0)], [("shop", 1)], [("shop", 90)]], "one service of the organization default")

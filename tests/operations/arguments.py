@@ -133,6 +133,7 @@ BODY: dict[str, Callable[[Turn], Json | str]] = {
     "enrolment_key": lambda t: {"name": t.one(*SPARE), "region": PATH["region"](t), **t.some(0.4, max_probes=1, remove_after="10m")},
     "exclusion": lambda t: {**monitors.scope(t), "from": t.time(-300, -DAY_S), "for": "4m", "reason": t.text(), **t.some(0.5, status_pages=True)},
     "first_results_request": lambda t: {"monitors": [PATH["monitor"](t) for _ in range(t.one(1, 3))]},
+    "maintenance_selection": monitors.scope,
     "invitation_request": lambda t: {"name": f"guest{t.r.randrange(20)}", "role": t.one(*ROLES[:4]), **t.some(0.7, organizations=[t.organization])},
     "invitation_use": lambda t: {"secret": t.recall("createInvitation"), **t.some(0.5, stay=True)},
     "key": lambda t: {"name": f"robot{t.r.randrange(20)}", "role": t.one(*ROLES[:4]),

@@ -15,7 +15,7 @@ export ANSIBLE_COLLECTIONS_PATH="$folder" ANSIBLE_COLLECTIONS_PATHS="$folder" AN
     ANSIBLE_DEVEL_WARNING=false PYTHONDONTWRITEBYTECODE=1
 if [ "${1:-}" = --packages ]; then
     out=$(ansible localhost -i localhost, -c local -e ansible_python_interpreter=/usr/bin/python3 -m quorate.quorate.package_offer -a "{
-        \"folder\": \"build/deb\", \"names\": [\"quorate\", \"quorate-coordinator\", \"quorate-probe\"${2:+, \"$2\"}], \"also\": [\"libpq5\", \"curl\"],
+        \"folder\": \"build/deb\", \"names\": [\"quorate\", \"quorate-coordinator\", \"quorate-probe\"${2:+, \"$2\"}], \"also\": [\"libpq5\", \"curl\", \"cron\"],
         \"architecture\": \"$(dpkg --print-architecture)\", \"status\": \"build/hosts/tree/var/lib/dpkg/status\",
         \"cache\": \"$PWD/build/hosts/cache\"}" 2>&1) || { printf '%s\n' "$out"; exit 1; }
     exit 0

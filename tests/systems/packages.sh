@@ -67,6 +67,7 @@ contents() {
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/coordinator.yml
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/credentials.conf
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/grafana-dashboard.json
+-rw-r--r-- root/root ./usr/share/quorate-coordinator/grafana-sites.json
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/no-user-namespace.conf
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/port-443.conf
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/prometheus-rules.yml

@@ -160,6 +160,24 @@ EXAMPLES = r"""
     expect: {port: closed}
   delegate_to: localhost
 
+- name: Expect the nightly backup
+  quorate.quorate.monitor:
+    name: backup
+    type: heartbeat
+    target: 30 3 * * *
+  delegate_to: coordinator.example.net
+  become: true
+  no_log: true
+  register: backup
+
+- name: Install the script that runs it and reports
+  ansible.builtin.copy:
+    content: "{{ backup.job_script }}"
+    dest: /usr/local/bin/report-backup
+    mode: "0700"
+  become: true
+  no_log: true
+
 - name: The old entrance is gone
   quorate.quorate.monitor:
     name: old entrance
@@ -183,6 +201,16 @@ changes:
   returned: state is present
   type: list
   elements: dict
+job_url:
+  description: The URL to which the job reports. It is a credential. In check mode, it is empty for a new monitor.
+  returned: for a heartbeat, to a task with C(no_log)
+  type: str
+  version_added: 0.11.0
+job_script:
+  description: A shell script that runs the job and reports its outcome, also to a coordinator with a self-signed certificate. It contains the URL.
+  returned: like I(job_url)
+  type: str
+  version_added: 0.11.0
 first_results:
   description: The results that the task has waited for, each with the C(id), C(name), C(organization) and C(result) of a monitor.
   returned: state is present
@@ -233,6 +261,16 @@ def warn(module, response):
         module.warn("monitor '%s': %s: %s" % (module.params["name"], warning["path"], warning["message"]))
 
 
+def job_of(client, module, item):
+    """The credentials of a heartbeat's job. Without no_log, Ansible would print them with -v, and pass them to its callbacks."""
+    if not module.no_log:
+        return dict(msg="job_url and job_script are returned only to a task with 'no_log: true'")
+    if module.check_mode and (item["kind"] == "create" or any(change["path"] == "type" for change in item["changes"])):
+        return dict(job_url="", job_script="")
+    job = client.call("GET", path_of("monitors", item["id"]) + "/heartbeat?script=true")
+    return dict(job_url=job["address"], job_script=job["script"])
+
+
 def present(client, module):
     monitor, hidden = with_numbers(described(module.params), "monitors"), SECRETS + tuple(module.params["options"] or ())
     response = client.create("/apply", dict(monitors=[monitor], dry_run=module.check_mode), module.params["wait"])
@@ -244,7 +282,8 @@ def present(client, module):
     for change in item["changes"]:
         change.update((side, shown(change[side], hidden, change["path"])) for side in ("from", "to"))
     created_in_check = module.check_mode and item["kind"] == "create"
-    return dict(changed=item["kind"] != "unchanged", kind=item["kind"], changes=item["changes"], first_results=results.get("items", []),
+    job = job_of(client, module, item) if monitor["type"] == "heartbeat" else {}
+    return dict(job, changed=item["kind"] != "unchanged", kind=item["kind"], changes=item["changes"], first_results=results.get("items", []),
                 id=None if created_in_check else item["id"], diff=diff_of(item, shown(monitor, hidden)))
 
 

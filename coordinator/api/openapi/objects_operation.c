@@ -58,6 +58,7 @@ OBJECT(job) = {
 	{"pins", "text|null", "For curl --pinnedpubkey; null: a CA has issued the certificate."},
 	{"door_pins?", "text|null", "The door's own keys, which a client gets with the server name quorate whatever the certificate is."},
 	{"alternatives?", "[job_address]", "The same address at the other addresses of the door, for when this one fails."},
+	{"script?", "text|null", "On request. It contains the secret address; null: that cannot be quoted for a shell."},
 	{"state", "job_state", NULL},
 	{"words", "text", "What was reported last, or is missing."},
 	{"running", "boolean", "A start was reported, and no end since."},

@@ -160,6 +160,7 @@ static const struct {
 	{"secret_value", &secret_value_schema, NULL, NULL},
 	{"alert_selection", &alert_selection_schema, NULL, NULL},
 	{"first_results_request", &first_results_request_schema, NULL, NULL},
+	{"maintenance_selection", &maintenance_selection_schema, NULL, NULL},
 	{"alert_note", &alert_note_schema, NULL, NULL},
 	{"template_preview", &template_preview_schema, NULL, NULL},
 	{"pause_request", &pause_request_schema, NULL, NULL},

@@ -4,13 +4,11 @@
  * everybody on the machine. Address and pins come from the coordinator, and are texts without
  * quotes, blanks or line ends.
  */
-#include "cli/commands/job_script.h"
+#include "proto/job_script.h"
 
-#include "proto/base/terminal.h"
 #include "proto/base/text.h"
 
 #include <string.h>
-#include <unistd.h>
 
 static const char before[] =
 	"#!/bin/sh\n"
@@ -156,9 +154,7 @@ static const char run_job[] =
 	"report \"$quorate_status\" \"$quorate_output\"\n"
 	"exit \"$quorate_status\"\n";
 
-/* Whether TEXT needs no escaping between double quotes, in a shell and in a curl configuration
- * file. */
-static bool is_plain(const char *text)
+bool job_script_is_plain(const char *text)
 {
 	for (; *text; text++)
 		if (*text <= ' ' || *text == 0x7f || strchr("\"\\$`", *text))
@@ -175,7 +171,7 @@ static void print_attempt(FILE *out, const json_t *job, const json_t *place)
 {
 	const char *address = value_text(place, "address", ""), *pins = pins_of(job, place);
 
-	if (is_plain(address) && is_plain(pins))
+	if (job_script_is_plain(address) && job_script_is_plain(pins))
 		fprintf(out, "        send \"%s\" \"%s\" \"$@\" && return\n", address, pins);
 }
 
@@ -184,7 +180,8 @@ int job_script_print(FILE *out, const json_t *job)
 	const json_t *place;
 	size_t i;
 
-	if (!is_plain(value_text(job, "address", "")) || !is_plain(pins_of(job, job)))
+	if (!job_script_is_plain(value_text(job, "address", "")) ||
+		!job_script_is_plain(pins_of(job, job)))
 		return -1;
 	fputs(before, out);
 	print_attempt(out, job, job);
@@ -194,20 +191,4 @@ int job_script_print(FILE *out, const json_t *job)
 	fputs(relays, out);
 	fputs(run_job, out);
 	return 0;
-}
-
-void job_script_note_curl(struct cli *cli, const json_t *job)
-{
-	const char *address = value_text(job, "address", ""), *pins = value_text(job, "pins", NULL);
-	/* A script may keep the secret address out of its log by capturing standard output. */
-	bool shown = isatty(fileno(terminal_raw(cli->err))) && is_plain(address);
-
-	if (!pins || !is_plain(pins))
-		return;
-	(void)fflush(cli->out);
-	cli_note(cli,
-		"The certificate is self-signed, so curl needs its key. To report a success%s:",
-		shown ? "" : ", set URL to the address and run");
-	text_printf(cli->err, "  curl -fsS -m 10 --insecure --pinnedpubkey \"%s\" \"%s\"\n", pins,
-		shown ? address : "$URL");
 }
