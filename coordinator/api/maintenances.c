@@ -101,7 +101,8 @@ static bool is_for_alone(const struct maintenance *mt, const char *id)
 	       strcmp(mt->about.monitors.item[0], id) == 0;
 }
 
-/* Finds the windows in progress for only the monitor TEXT. Recurring ones count if there is no other. */
+/* Finds the windows in progress for only the monitor TEXT. Recurring ones count if there is no
+ * other. */
 static struct candidates find_by_monitor(struct api_request *r, const char *text)
 {
 	struct registry *registry = r->coordinator->registry;

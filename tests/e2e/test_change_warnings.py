@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: MIT
 """docs/warnings.md: what a change says about objects that are valid but cannot work."""
-import itertools
 import json
 import re
 import signal
 import socket
 from typing import Any
 
-from lab import Coordinator, Lab, check, equal, free_port, wait_for, write
+from lab import Coordinator, Lab, check, equal, wait_for, write
 from names import Unbound
 from needs import needs
 from peers import Receiver, Site, run

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The warnings about outages that would notify or wake nobody, or fewer channels after a first route. */
+/* The warnings about outages that would notify or wake nobody, or fewer channels after a first
+ * route. */
 #include "coordinator/api/warnings/internal.h"
 
 #include "coordinator/registry/receivers/customer_routes.h"
