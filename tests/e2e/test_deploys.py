@@ -46,16 +46,21 @@ def test_maintenance_end_selectors(lab: Lab) -> None:
 
 @needs("slow", seconds=15)
 def test_ansible_maintenance(lab: Lab) -> None:
-    """The module starts and ends a window, also after an interrupted run. Check mode changes nothing."""
+    """A run ends only its own window, unless a reason names another one. Check mode changes nothing."""
     c, socket, _, _ = coordinator_and_ways(lab)
     c.api.must("POST", "/api/v1/apply", {"monitors": MONITORS})
-    foreign = c.api.must("POST", "/api/v1/maintenances", {"services": ["shop"], "for": "1h"})["id"]
-    start, end = ((MAINTENANCE, {"services": ["shop"], **more, **socket}) for more in ({"duration": "30m"}, {"state": "ended"}))
-    for tasks, options, outcomes, windows in (([start, end], ["--check"], ["changed", "ok"], 0), ([start, start], [], ["changed"] * 2, 1),
-                                              ([end], ["--check"], ["changed"], 1), ([end, end], [], ["changed", "ok"], 0)):
-        results = local(lab, tasks, *options)
-        running = [window["id"] for window in c.api.items("/api/v1/maintenances") if window["on"]]
-        equal((outcome(results), running[0], len(running) - 1), (outcomes, foreign, windows), f"{options}: {results}")
+
+    def tasks(**reason: str) -> list[tuple[str, dict[str, Any]]]:
+        return [(MAINTENANCE, {"services": ["shop"], **reason, **more, **socket}) for more in ({"duration": "30m"}, {"state": "ended"})]
+
+    (start, end), (start_named, end_named) = tasks(), tasks(reason="release 7")
+    for run, options, outcomes, windows, warns in (
+            ([start, end], ["--check"], ["changed", "ok"], 0, False), ([start, start, end, end], [], ["changed"] * 3 + ["ok"], 0, False),
+            ([start_named], [], ["changed"], 1, False), ([end_named], ["--check"], ["changed"], 1, False), ([end_named], [], ["changed"], 0, False),
+            ([start], [], ["changed"], 1, False), ([start, end], [], ["changed"] * 2, 1, True)):
+        results = local(lab, run, *options)
+        equal((outcome(results), sum(window["on"] for window in c.api.items("/api/v1/maintenances")), "another run" in str(results)),
+              (outcomes, windows, warns), f"{options}: {results}")
 
 
 @needs("slow", seconds=15)

@@ -8,7 +8,7 @@ short_description: Starts and ends a maintenance window
 version_added: 0.11.0
 description:
   - During the window its monitors are checked, but raise no alert. When it ends, they are checked again, and those that are down raise one.
-  - A window is identified by its selector and its I(reason). If one is in progress already, as after an interrupted run, a start replaces it.
+  - A window is identified by its selector and its I(reason). If one with both is in progress already, a start replaces it.
   - For planned and recurring windows, use M(quorate.quorate.apply).
 author:
   - the quorate authors
@@ -48,9 +48,9 @@ options:
     type: str
   reason:
     description:
-      - What the window is for. Give deploys that can overlap different reasons, so that each has its own window.
+      - What the window is for. The default names the run of the playbook, so overlapping deploys have their own windows.
+      - Give one if another run is to end the window.
     type: str
-    default: Ansible
   announce:
     description:
       - The announcement on status pages.
@@ -98,16 +98,17 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiError, Client, argument_spec, path_of
 
-SELECTION = ("monitors", "services", "labels", "match", "organization", "reason")
+SELECTOR = ("monitors", "services", "labels", "match", "organization")
+SELECTION = (*SELECTOR, "reason")
 
 
 def given(module: AnsibleModule, *names: str) -> dict[str, Any]:
     return {name: module.params[name] for name in names if module.params[name] is not None}
 
 
-def find_window(client: Client, module: AnsibleModule) -> dict[str, Any] | None:
+def find_window(client: Client, module: AnsibleModule, *members: str) -> dict[str, Any] | None:
     try:
-        window: dict[str, Any] = client.call("POST", "/maintenances/end?dry_run=true", given(module, *SELECTION))
+        window: dict[str, Any] = client.call("POST", "/maintenances/end?dry_run=true", given(module, *members))
     except ApiError as e:
         # In check mode, the monitors may be those that an earlier task would create.
         if e.status == 404 or (module.check_mode and "there is no monitor" in str(e)):
@@ -116,6 +117,15 @@ def find_window(client: Client, module: AnsibleModule) -> dict[str, Any] | None:
             raise ApiError("this module needs a coordinator of version 0.11.0 or newer; nothing was changed") from None
         raise
     return window
+
+
+def warn_of_others(client: Client, module: AnsibleModule) -> None:
+    try:
+        remains = find_window(client, module, *SELECTOR) is not None
+    except ApiError as e:
+        remains = e.status == 409  # several
+    if remains:
+        module.warn("maintenance: another run has a window for the same monitors, so they raise no alert yet; see 'quorate maintenance list'")
 
 
 def start(client: Client, module: AnsibleModule, running: dict[str, Any] | None) -> dict[str, Any]:
@@ -137,17 +147,19 @@ def main() -> None:
         labels={"type": "dict"},
         match={"type": "str", "choices": ["all", "any"]},
         organization={"type": "str"},
-        reason={"type": "str", "default": "Ansible"},
+        reason={"type": "str"},
         announce={"type": "str"},
     ))
     starts = module.params["state"] == "started"
     try:
         client = Client(module.params)
-        window = find_window(client, module)
+        window = find_window(client, module, *SELECTION)
         if starts and not module.check_mode:
             window = start(client, module, window)
         elif window and not module.check_mode:
             client.call("POST", path_of("maintenances", window["id"]) + "/end")
+        if not starts and not module.check_mode:
+            warn_of_others(client, module)
         module.exit_json(changed=starts or window is not None, id=window and window["id"], covers=window and window["covers"])
     except ApiError as e:
         module.fail_json(msg=f"maintenance: {e}")
