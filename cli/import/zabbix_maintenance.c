@@ -12,7 +12,11 @@
 #include <string.h>
 
 enum period_type { ONCE = 0, DAILY = 2, WEEKLY = 3, MONTHLY = 4 };
-#define ALL_MONTHS 0xfff
+#define DAY_S        86400
+#define WINDOW_MAX_S (INT64_C(365) * DAY_S)
+#define WINDOWS_MAX  20
+#define ALL_DAYS     127
+#define ALL_MONTHS   0xfff
 
 /* Adds the monitor NAME to the set of INDEX whose key is the first N bytes of KEY. */
 static void add_to_set(json_t *index, const char *key, size_t n, const char *name)
@@ -100,6 +104,33 @@ static void add_single_period(
 		im, IMPORT_MAPPED, "maintenance", NULL, has_ended ? "it is over" : "in a command");
 }
 
+/* In Zabbix, whole days in a row are a common way to write one long window. */
+static bool is_continuous(const json_t *period)
+{
+	int64_t type = zabbix_integer(period, "timeperiod_type");
+
+	return type != MONTHLY && zabbix_integer(period, "every") == 1 &&
+	       (type == DAILY || zabbix_integer(period, "dayofweek") == ALL_DAYS) &&
+	       zabbix_integer(period, "period") >= DAY_S;
+}
+
+/* A recurring window must leave a gap, so this one becomes single windows of up to a year each. */
+static bool add_continuous_period(struct import *im, struct import_window w, json_t *names)
+{
+	int64_t end_s = w.until_s, today_s = clock_wall_ms() / 1000 / DAY_S * DAY_S;
+
+	w.start_s = w.start_s > today_s ? w.start_s : today_s;
+	if (end_s - w.start_s > (int64_t)WINDOWS_MAX * WINDOW_MAX_S)
+		return false;
+	for (; end_s - w.start_s >= 60; w.start_s += WINDOW_MAX_S) {
+		w.minutes =
+			(end_s - w.start_s < WINDOW_MAX_S ? end_s - w.start_s : WINDOW_MAX_S) / 60;
+		import_window_of(im, w, names);
+	}
+	import_report_field(im, IMPORT_MAPPED, "maintenance", NULL, "in a command");
+	return true;
+}
+
 /* Returns false if PERIOD does not fit. */
 static bool add_period(struct import *im, const json_t *period, json_t *names)
 {
@@ -114,6 +145,8 @@ static bool add_period(struct import *im, const json_t *period, json_t *names)
 		add_single_period(im, w, period, names);
 		return true;
 	}
+	if (is_continuous(period))
+		return add_continuous_period(im, w, names);
 	if (w.minutes == 0 || !(every = days_of_period(period)))
 		return false;
 	snprintf(at, sizeof(at), "%02d:%02d", start_minutes / 60, start_minutes % 60);
@@ -153,7 +186,7 @@ static const char *convert_maintenance(struct import *im, json_t *names)
 		return "it covers only the problems with certain tags";
 	json_array_foreach (json_object_get(im->source, "timeperiods"), i, period)
 		if (!add_period(im, period, names))
-			why = "a period does not fit; accepted: once, or in every day, week or month";
+			why = "a period does not fit; accepted: once, or in every day, week or month; without a gap, at most 20 years";
 	return why;
 }
 
