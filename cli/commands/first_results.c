@@ -4,19 +4,27 @@
 #include "cli/client/client.h"
 #include "proto/base/text.h"
 
+json_t *first_results_await_ids(struct cli *cli, json_t *ids)
+{
+	if (args_has(cli->args, "no-wait") || json_array_size(ids) == 0)
+		return NULL;
+	json_t *body = json_pack("{s:O}", "monitors", ids), *response = NULL;
+
+	(void)fflush(cli->out);
+	(void)!client_request(cli->client, "POST", "/api/v1/first-results", body, &response);
+	json_decref(body);
+	return response;
+}
+
 json_t *first_results_await(struct cli *cli, const json_t *monitors)
 {
-	if (args_has(cli->args, "no-wait") || json_array_size(monitors) == 0)
-		return NULL;
-	json_t *ids = json_array(), *body = json_pack("{s:o}", "monitors", ids), *response = NULL,
-	       *monitor;
+	json_t *ids = json_array(), *monitor, *response;
 	size_t i;
 
 	json_array_foreach (monitors, i, monitor)
 		json_array_append(ids, json_object_get(monitor, "id"));
-	(void)fflush(cli->out);
-	(void)!client_request(cli->client, "POST", "/api/v1/first-results", body, &response);
-	json_decref(body);
+	response = first_results_await_ids(cli, ids);
+	json_decref(ids);
 	return response;
 }
 

@@ -13,6 +13,8 @@
 /* Waits for MONITORS, documents of the API. Returns the response; NULL: there is none, as with
  * --no-wait. */
 json_t *first_results_await(struct cli *cli, const json_t *monitors);
+/* The same for a list of their ids, which may be NULL. */
+json_t *first_results_await_ids(struct cli *cli, json_t *ids);
 /* Prints the warnings in the first results of RESPONSE (may be NULL) to standard error. */
 void first_results_warn(struct cli *cli, const json_t *response);
 /* Prints a line for each result instead, also for those that are up. */

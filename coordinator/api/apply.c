@@ -79,6 +79,7 @@ struct apply {
 	bool dry_run, changes;
 	bool mute_new;
 	bool waits;         /* for the first results */
+	bool lists_altered; /* the client waits for them itself */
 	struct buf awaited; /* the ids of their monitors */
 	json_t *mutes;      /* those of `mute_new`, once they are staged; else NULL */
 	int replans;
@@ -291,7 +292,8 @@ static void show_one(struct apply *a)
 		warn_of_listings(a, &item->m, shown);
 	else if (check_traits(item->m.type)->needs_browser)
 		plan_browser(a, &item->m, shown);
-	if (a->waits && !a->dry_run && first_results_are_due(a->r->coordinator->registry, item))
+	if ((a->waits || a->lists_altered) && !a->dry_run &&
+		first_results_are_due(a->r->coordinator->registry, item))
 		ensure(buf_add(&a->awaited, &item->m.id, sizeof(item->m.id)) == 0);
 	emptied_warn(a->emptied, a->shown, shown);
 	review_warn_of_monitor(a->review.review, &item->m.id, shown);
@@ -303,6 +305,19 @@ static void show_one(struct apply *a)
 	free(text);
 }
 
+static int add_altered(struct apply *a)
+{
+	char text[ID_TEXT_SIZE];
+	struct id id;
+	int error = buf_printf(&a->answer, ",\"altered\":[");
+
+	for (size_t at = 0; !error && at < a->awaited.size_bytes; at += sizeof(id)) {
+		memcpy(&id, a->awaited.data + at, sizeof(id));
+		error = buf_printf(&a->answer, "%s\"%s\"", at > 0 ? "," : "", id_format(&id, text));
+	}
+	return error ? error : buf_printf(&a->answer, "]");
+}
+
 static void end_answer(struct apply *a)
 {
 	char *objects =
@@ -311,8 +326,10 @@ static void end_answer(struct apply *a)
 
 	ensure(objects);
 	a->changes = a->changes || (a->objects && apply_changes_anything(a->objects));
-	if (buf_printf(&a->answer, "],\"objects\":%s%s%s%s", objects, mutes ? ",\"mutes\":" : "",
-		    mutes ? mutes : "", a->waits ? "," : "}\n") == -1)
+	if (buf_printf(&a->answer, "],\"objects\":%s%s%s", objects, mutes ? ",\"mutes\":" : "",
+		    mutes ? mutes : "") == -1 ||
+		(a->lists_altered && add_altered(a) == -1) ||
+		buf_printf(&a->answer, "%s", a->waits ? "," : "}\n") == -1)
 		refuse_size(a);
 	free(mutes);
 	free(objects);
@@ -613,15 +630,16 @@ static void handle_apply(struct api_request *r)
 	struct plan_source source = {.prune_max = UNSET};
 	const json_t *monitors;
 	size_t n_objects;
-	bool has_lists = count_objects(r->body, &n_objects), waits;
+	bool has_lists = count_objects(r->body, &n_objects), waits, lists_altered;
 	struct apply *a;
 
-	if (!query_bool(r, "wait", &waits) || !read_body(r, &monitors, &source) ||
-		!check_size(r, monitors, n_objects))
+	if (!query_bool(r, "wait", &waits) || !query_bool(r, "altered", &lists_altered) ||
+		!read_body(r, &monitors, &source) || !check_size(r, monitors, n_objects))
 		return;
 	a = api_keep(r, mem_alloc(sizeof(*a)), request_free);
 	a->r = r;
 	a->waits = waits;
+	a->lists_altered = lists_altered;
 	a->monitors = monitors;
 	a->n_objects = n_objects;
 	a->has_lists = has_lists;
@@ -708,7 +726,7 @@ static void handle_export(struct api_request *r)
 
 static const struct route routes[] = {
 	{"POST", API_V1 "/apply", "applyMonitors", ROLE_EDITOR, handle_apply,
-		.by_organization = true, .query = "defaults wait", .takes = "apply",
+		.by_organization = true, .query = "defaults wait altered", .takes = "apply",
 		.body_max_bytes = API_BODY_MAX_BYTES, .gives = "applied", .statuses = "409 422 503",
 		.summary =
 			"Creates, updates and prunes monitors and other objects in one transaction."},

@@ -224,8 +224,9 @@ static void describe(struct first_report *f, const struct monitor *m, const char
 	const char *detail = value_text(vote, "detail",
 		value_text(vote, "reason", member_text_or_empty(explanation, "sentence")));
 	const char *redirect = redirect_notice_words(explanation);
-	/* The change itself has warned of a monitor without a working probe. */
-	bool warns = result != FIRST_UP && (result != FIRST_PENDING || is_awaited);
+	/* The change itself has warned of a monitor without a probe. */
+	bool warns =
+		result != FIRST_UP && json_array_size(json_object_get(explanation, "votes")) > 0;
 	/* Its state follows only after a confirmation, so a client could not tell otherwise. */
 	bool is_repaired = result == FIRST_UP &&
 			   member_enum(explanation, "state", monitor_state_names, -1) == STATE_DOWN;
@@ -252,6 +253,10 @@ void first_report_add(
 			     ? mem_printf("%s/%s", m->organization, m->name)
 			     : mem_strdup(m->name);
 
+	/* A customer does not see why a probe has cast no vote. */
+	if (f->scope && sample_votes(explanation).forbidden)
+		json_object_set_new(shown, "sentence",
+			line("the probes may not contact this target, for example because its address is private"));
 	if (f->japanese)
 		audience_translate_to_japanese(shown);
 	describe(f, m, name, shown, is_awaited);

@@ -8,6 +8,7 @@
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/limits.h"
 #include "quorate/minmax.h"
 
@@ -37,8 +38,13 @@ bool first_results_are_due(struct registry *registry, const struct plan_item *it
 {
 	const struct registered *old = registry_monitor(registry, &item->m.id);
 
-	return item->kind == PLAN_CREATE ||
-	       (item->kind == PLAN_UPDATE && old && old->m.revision != item->m.revision);
+	if (item->kind != PLAN_UPDATE || !old || old->m.revision == item->m.revision)
+		return item->kind == PLAN_CREATE;
+	json_t *options = monitor_edited_options(&old->m, &item->m);
+	bool can_fail = json_array_size(options) > 0;
+
+	json_decref(options);
+	return can_fail;
 }
 
 /* Whether a probe that works has not yet reported on the present settings of MONITOR. */

@@ -8,7 +8,7 @@
 
 #include "coordinator/api/handlers.h"
 
-/* Whether ITEM gives its monitor a check that has no result yet. */
+/* Whether ITEM creates a check, or changes an option that can make it fail. */
 bool first_results_are_due(struct registry *registry, const struct plan_item *item);
 /*
  * Waits for the monitors in IDS, an array of struct id, and responds with the member

@@ -423,11 +423,11 @@ static bool check_if_match(struct api_request *r, const struct monitor *m)
 
 static void handle_monitor_put(struct api_request *r)
 {
-	struct registered *found = find_monitor(r);
+	struct registered *found = check_wait(r) ? find_monitor(r) : NULL;
 	struct plan *plan;
 	struct id id;
 
-	if (!found || !check_wait(r) || !check_if_match(r, &found->m))
+	if (!found || !check_if_match(r, &found->m))
 		return;
 	id = found->m.id;
 	plan = monitor_plan_body(r, &found->m);

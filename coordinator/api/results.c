@@ -203,10 +203,10 @@ static void describe(struct api_request *r, const struct id *monitor)
 
 static void handle_heartbeat_get(struct api_request *r)
 {
-	const struct registered *found = find_monitor(r);
+	const struct registered *found;
 	bool has_script;
 
-	if (found && query_bool(r, "script", &has_script))
+	if (query_bool(r, "script", &has_script) && (found = find_monitor(r)))
 		describe(r, &found->m.id);
 }
 

@@ -435,6 +435,8 @@ const struct translation catalog_ja[] = {
 	{"further monitors that are down: %zu", "ほかに停止しているモニター: %zu 件"},
 	{"further monitors that cannot be checked: %zu", "ほかにチェックできないモニター: %zu 件"},
 	{"further monitors without a result yet: %zu", "ほかに結果がまだないモニター: %zu 件"},
+	{"the probes may not contact this target, for example because its address is private",
+		"プライベートアドレスであるなどの理由で、プローブはこの監視対象に接続できません"},
 	{"further notices: %zu", "ほかの注意: %zu 件"},
 	{"add the address to 'allow' in probe.yml and reload the probe", "probe.yml の 'allow' にアドレスを追加し、プローブを再読み込みしてください"},
 	{"%s: only some regions may contact its address; give the monitor 'regions: [%s]'. If the others should reach it too, %s",

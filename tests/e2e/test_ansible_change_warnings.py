@@ -38,7 +38,7 @@ def test_ansible_change_warnings(lab: Lab) -> None:
     equal(outcome(first), ["changed"] * 3, "the first run")
     warns(first[0], "monitor 'db': target: ", "not yet checked", "no channel would be notified")
     warns(first[1])
-    warns(first[2], "max_connect_errors", "not yet checked", "no route matches", "cannot deliver")
+    warns(first[2], "max_connect_errors", "not yet checked", "no route would select", "cannot deliver")
     second = run(lab, tasks)
     equal((outcome(second), [r.get("warnings") for r in second]), (["ok"] * 3, [None] * 3), "the second run")
 

@@ -206,7 +206,8 @@ def test_choices_agree(lab: Lab) -> None:
     populate(lab, c)
     document = c.api.must("GET", f"{V1}/openapi.json")
     bodies = str([operation.get("requestBody") for path in document["paths"].values() for operation in path.values() if isinstance(operation, dict)])
-    kinds = dict(found for name in set(re.findall(r"#/components/schemas/(\w+)", bodies))
+    # No form ends a window by its selector, and that request succeeds only if such a window is in progress.
+    kinds = dict(found for name in set(re.findall(r"#/components/schemas/(\w+)", bodies)) - {"maintenance_selection"}
                  for found in references(document["components"]["schemas"][name], name))
     equal(sorted(kinds), sorted(FIELDS), "the fields that refer to something, and the rows")
     candidates = {**CANDIDATES, "monitor": [m["id"] for m in c.api.items(f"{V1}/monitors")]}

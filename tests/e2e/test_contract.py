@@ -42,6 +42,7 @@ def use_monitors(lab: Lab, c: Coordinator) -> str:
     equal(len(must("POST", f"{V1}/trial", {"name": "new", "type": "http", "target": site.url}, timeout=30)["results"]), 3, "who has tried")
     equal(len(must("POST", f"{V1}/monitors/shop/check", timeout=30)["results"]), 3, "who has checked")
     equal(len(must("POST", f"{V1}/monitors/shop/trial", must("GET", f"{V1}/monitors/shop"), timeout=30)["results"]), 3, "the results for a change")
+    equal(len(must("POST", f"{V1}/first-results", {"monitors": ["shop"]}, timeout=40)["first_results"]["items"]), 1, "the first results")
     must("POST", f"{V1}/apply", {"monitors": [{"name": "spare", "type": "tcp", "target": "127.0.0.1:9", "enabled": False}]})
     must("POST", f"{V1}/apply", must("GET", f"{V1}/export"))
     must("POST", f"{V1}/lists/parse", {"text": "Sites\nName,URL,Owner,\nshop,shop.example,ann,x\nhelp,,,"})
@@ -295,6 +296,7 @@ def use_the_rest(lab: Lab, c: Coordinator, channel: str, probes: list[Probe]) ->
     for path in ("monitors", "monitors/shop", "monitors/shop/explain", "maintenances"):
         must("GET", f"{V1}/{path}")
     must("PUT", f"{V1}/maintenances/{planned['id']}", {**planned, "reason": "new switch"})
+    must("POST", f"{V1}/maintenances/end?dry_run=true", {"monitors": ["shop"]})
     must("POST", f"{V1}/maintenances/shop/end")
     must("DELETE", f"{V1}/maintenances/{planned['id']}")
     for _ in range(2):  # made, and changed

@@ -19,6 +19,7 @@ DOWN, ESCAPE = "\ue015", "\ue00c"
 # A text field with such a name is a reference, unless it is listed below.
 REFERRING = re.compile(r"(\w+_)?(monitor|parent|service|label|channel|member|region|set|zone|color|organization)s?|to|who")
 NO_REFERENCES = {
+    r"first_results_request\.monitors": "the ids that a change has returned, and in no form",
     r".*\.grpc_service": "a name on the target",
     r"channel_settings\.(line|telegram)\.to": "an ID at the provider",
     r"channel_settings\.eventbridge\.region": "a region of AWS",

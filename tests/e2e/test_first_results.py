@@ -3,9 +3,10 @@
 import json
 import re
 import socket
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from lab import Coordinator, Lab, check, equal, free_port
+from lab import Coordinator, Lab, check, equal, free_port, wait_for
 from names import Unbound
 from needs import needs
 from peers import Receiver, Site
@@ -58,7 +59,8 @@ def test_first_results_of_commands(lab: Lab) -> None:
 
 @needs("peers", seconds=12)
 def test_first_results_of_api(lab: Lab) -> None:
-    """The API waits only on request. A region that may not contact the target gets a remedy, and a frozen probe leaves a monitor pending."""
+    """The API waits only on request. A region that may not contact the target gets a remedy, and a frozen probe leaves a monitor pending.
+    A restart during the wait changes no exit status."""
     names = Unbound(lab, records={"www.example.net": "127.0.0.1"}).run()
     c = lab.coordinator(channels=[Receiver(lab).channel]).start()
     base = f"http://www.example.net:{Site(lab, rules=RULES).port}"
@@ -80,6 +82,12 @@ def test_first_results_of_api(lab: Lab) -> None:
     has_lines(apply(lab, c, [{"name": "wiki", "http": base}]), r"wiki: .*give the monitor 'regions: \[tokyo\]'")
     tokyo.freeze()
     has_lines(apply(lab, c, [{**shop, "name": "late", "timeout": "1s"}]), "late: has no result yet")
+    equal(results("POST", "/apply?wait=true", {"monitors": [{**shop, "name": "plain", "interval": "5m"}]}), {}, "another interval")
+    with ThreadPoolExecutor() as pool:
+        interrupted = pool.submit(apply, lab, c, [{**shop, "name": "last", "timeout": "25s"}])
+        wait_for(lambda: c.api.call("GET", "/api/v1/monitors/last").status == 200, "the change")
+        c.stop()
+        interrupted.result()  # the change is stored, so the command has succeeded
 
 
 @needs("peers", "browser", "slow", seconds=25)

@@ -90,7 +90,7 @@ class Page:
             write("/etc/quorate/discover.yml", text)
         elif keys == {"scrape_configs"}:
             check("quorate_store_ok 1" in self.machine.scrape(text, what), f"{what}: Prometheus gets the metrics")
-        elif keys == {"verify"}:  # a job of a pipeline
+        elif keys in ({"verify"}, {"deploy"}):  # a job of a pipeline
             sh("\n".join(re.findall(r"(?m)^    - (.*)", text)), what)
         elif keys & {"quorate_coordinator", "quorate_probes"}:  # groups of an inventory
             known = "".join(map(read, glob.glob(os.path.join(ROOT, "ansible/roles/*/meta/argument_specs.yml"))))
@@ -230,7 +230,9 @@ def test_page_ci(lab: Lab) -> None:
     m = Machine(lab).start("tokyo", "frankfurt", "virginia")
     write(os.path.join(m.home, MONITORS), "monitors: [{name: shop front, service: shop, http: 'https://shop.example.com/'}]\n")
     m.sh(f"quorate apply -f {MONITORS}", "the monitors")
+    write(os.path.join(m.home, "deploy"), "#!/bin/sh\nquorate monitor list | grep maintenance\n", 0o755)
     Page(m, "docs/ci.md").follow()
+    check("now, until" not in m.sh("quorate maintenance list", "the windows"), "the window of the deploy has ended")
     check('tests="1" failures="0" errors="0"' in read(os.path.join(m.home, "report.xml")), "the report of the job")
 
 

@@ -73,8 +73,7 @@ static void what_is_not_even_asked(void **state UNUSED)
 			"--org is not accepted; accepted: UTF-8"},
 		{{"quorate", "maintenance", "start", "shop", "--every", "day", "--for", "2h"},
 			"--every"}, /* begins now, once */
-		{{"quorate", "maintenance", "end"}, "ID"},
-		{{"quorate", "maintenance", "end", "a", "b"}, "ID"},
+		{{"quorate", "maintenance", "end"}, "nothing is selected"},
 		{{"quorate", "maintenance", "begin"}, "unknown command 'maintenance begin'"},
 	};
 

@@ -14,9 +14,9 @@
 
 #define ITEM                                                                                       \
 	"\"id\":\"1\",\"kind\":\"create\",\"name\":\"x\",\"organization\":\"default\",\"type\":\"http\",\"target\":\"http://a.test/\""
-#define ACCEPTED                                                                                   \
+#define ACCEPTED(revision)                                                                         \
 	ANSWER("200",                                                                              \
-		"{" ITEM ",\"items\":[{" ITEM                                                      \
+		"{" ITEM ",\"revision\":" revision ",\"altered\":[\"1\"],\"items\":[{" ITEM        \
 		"}],\"token\":\"t\",\"secret\":\"s\",\"monitors\":{\"down\":1},\"delivered\":true,\"notices\":[{\"id\":\"1\",\"title\":\"y\"}],\"channels\":[{\"name\":\"x\"}],\"groups\":[{\"name\":\"x\"}],\"routes\":[{\"name\":\"x\"}],\"rotas\":[{\"name\":\"x\"}],\"people\":[{\"name\":\"x\",\"sms\":\"1\"}]}")
 #define WORDS_MAX 32
 
@@ -33,6 +33,7 @@ static const char *const arguments[][2] = {
 	{"monitor resume", "--service s --yes"},
 	{"monitor remove", "--service s --yes"},
 	{"maintenance start", "x --for 1h"},
+	{"maintenance end", "x"},
 	{"alert ack", "x"},
 	{"mute add", "x --for 1h"},
 	{"maintenance add", "x --every day"},
@@ -80,7 +81,8 @@ static char *effects_of(const char *line)
 	for (char *word = strtok(copy, " "); word; word = strtok(NULL, " "))
 		words[n++] = word;
 	for (int i = 0; i < RECORDED_MAX; i++)
-		responses[i] = ACCEPTED;
+		responses[i] =
+			i == 0 ? ACCEPTED("1") : ACCEPTED("2"); /* a change alters the check */
 	recorded_start(&server, responses);
 	struct ran r = run_with("a value\n", 8, words);
 	recorded_stop(&server);

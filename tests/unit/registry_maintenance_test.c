@@ -302,10 +302,11 @@ static void test_ended_by_hand(void **state)
 	assert_false(mt->more);
 	assert_int_equal(registry_end_maintenance(w->registry, &id, "eve", on_done, w), -1);
 	/* Of one that comes again only the window under way. */
-	mt = add(w,
-		"{\"monitors\": [\"shop\"], \"every\": \"day\", \"at\": \"00:00\", \"for\": "
-		"\"24h\"}",
-		NULL);
+	char daily[128];
+	snprintf(daily, sizeof(daily),
+		"{\"monitors\": [\"shop\"], \"every\": \"day\", \"at\": \"%02d:00\", \"for\": \"2h\"}",
+		wall_time("UTC", clock_wall_ms()).hour);
+	mt = add(w, daily, NULL);
 	id = mt->id;
 	assert_true(mt->on);
 	assert_int_equal(registry_end_maintenance(w->registry, &id, "eve", on_done, w), 0);

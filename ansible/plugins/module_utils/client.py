@@ -174,17 +174,26 @@ class Client:
             return answer
         raise ApiError(self._problem(status, answer), status)
 
-    def create(self, path, body, wait=False):
+    def create(self, path, body, query=""):
         """POST with the defaults that this collection documents. An older coordinator rejects the parameter before any change."""
         try:
-            return self.call("POST", "%s?defaults=%s%s" % (path, DEFAULTS_RELEASE, "&wait=true" if wait else ""), body,
-                             FIRST_RESULTS_S if wait else 0)
+            return self.call("POST", "%s?defaults=%s%s" % (path, DEFAULTS_RELEASE, query), body)
         except ApiError as e:
             if e.status != 400 or "'defaults'" not in str(e):
                 raise
             raise ApiError("the coordinator has version %s, and this collection needs the defaults of %s, so nothing was changed; "
                            "upgrade the coordinator, or use the collection of its version"
                            % (self.call("GET", "/status")["version"], DEFAULTS_RELEASE), e.status) from None
+
+    def await_first_results(self, module, ids):
+        """The first results of the monitors IDS. Their change is stored, so an error only warns."""
+        try:
+            results = self.call("POST", "/first-results", {"monitors": ids}, FIRST_RESULTS_S)["first_results"] if ids else {}
+        except ApiError as e:
+            results = {"warnings": ["the change is stored, but its first results are unknown: %s" % e]}
+        for line in results.get("warnings", []) + results.get("notices", []):
+            module.warn(line)
+        return results.get("items", [])
 
     def find(self, path):
         """The object, or None when there is none."""

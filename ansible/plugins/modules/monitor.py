@@ -273,17 +273,16 @@ def job_of(client, module, item):
 
 def present(client, module):
     monitor, hidden = with_numbers(described(module.params), "monitors"), SECRETS + tuple(module.params["options"] or ())
-    response = client.create("/apply", dict(monitors=[monitor], dry_run=module.check_mode), module.params["wait"])
-    item, results = response["items"][0], response.get("first_results", {})
+    response = client.create("/apply", dict(monitors=[monitor], dry_run=module.check_mode), "&altered=true" if module.params["wait"] else "")
+    item = response["items"][0]
     if item["kind"] != "unchanged":
         warn(module, item)
-    for line in results.get("warnings", []) + results.get("notices", []):
-        module.warn(line)
+    results = client.await_first_results(module, response.get("altered"))
     for change in item["changes"]:
         change.update((side, shown(change[side], hidden, change["path"])) for side in ("from", "to"))
     created_in_check = module.check_mode and item["kind"] == "create"
     job = job_of(client, module, item) if monitor["type"] == "heartbeat" else {}
-    return dict(job, changed=item["kind"] != "unchanged", kind=item["kind"], changes=item["changes"], first_results=results.get("items", []),
+    return dict(job, changed=item["kind"] != "unchanged", kind=item["kind"], changes=item["changes"], first_results=results,
                 id=None if created_in_check else item["id"], diff=diff_of(item, shown(monitor, hidden)))
 
 

@@ -73,6 +73,7 @@ static const struct openapi_member parameters[] = {
 	{"defaults", "text",
 		"Accepted: " DEFAULTS_RELEASE ". An older coordinator rejects the parameter, so it cannot store an object with the defaults of its release."},
 	{"getHeartbeat.script", "boolean", "Also returns the shell script that runs the job and reports its outcome."},
+	{"altered", "boolean", "Lists the monitors whose check is new or changed, for awaitFirstResults. Unlike with wait, the change is confirmed first."},
 	{"wait", "boolean", "Waits for the first results of the checks that the change creates or alters, at most 30 seconds, and returns them as first_results."},
 	{"deleteStatusPage.force", "boolean", "Also deletes its incidents and subscribers."},
 	{"exportObjects.omissions", "boolean", "Also lists what a file cannot carry to another coordinator."},

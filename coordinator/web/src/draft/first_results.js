@@ -3,7 +3,9 @@
 import { send } from '../api.js';
 import { PATIENCE_MS } from '../forms/form.jsx';
 import { t } from '../i18n.js';
-import { savedResult } from './saved.jsx';
+import { place } from '../place.js';
+import { savedAt, savedResult } from './saved.jsx';
+import { showWarnings } from './warnings.js';
 /** @import { Api } from '../types' */
 
 /** @param {Api<'first_results'>} results */
@@ -16,7 +18,8 @@ function describe({ counts, warnings, notices }) {
 /** MONITORS were just saved. The editor stays usable during the wait. @param {{ id: string }[]} monitors */
 export function awaitFirstResults(monitors) {
   if (monitors.length === 0) return;
-  const awaited = { text: t('saved_awaiting'), tone: '' };
+  const awaited = { text: t('saved_awaiting'), tone: '' },
+    editor = place.value;
   savedResult.value = awaited;
   void send('POST', '/first-results', { monitors: monitors.map(({ id }) => id) }, PATIENCE_MS)
     .then(
@@ -24,6 +27,10 @@ export function awaitFirstResults(monitors) {
       () => null, // the change is saved, and the frame shows a lost connection
     )
     .then((result) => {
-      if (savedResult.value === awaited) savedResult.value = result;
+      if (savedResult.value !== awaited) return;
+      savedResult.value = result;
+      // The page with the confirmation was left.
+      if (result && result.tone !== 't-up' && place.value !== editor && place.value !== savedAt.value)
+        showWarnings({ warnings: result.text.split('\n').map((message) => ({ path: '', message })) });
     });
 }
