@@ -2,6 +2,7 @@
 #include "cli/commands/first_results.h"
 
 #include "cli/client/client.h"
+#include "proto/base/table.h"
 #include "proto/base/text.h"
 
 json_t *first_results_await_ids(struct cli *cli, json_t *ids)
