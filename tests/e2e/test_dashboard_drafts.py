@@ -49,7 +49,7 @@ def prepare(c: Coordinator) -> list[Editor]:
         Editor("/notifications?list=routes&edit=all", "Name", "Every alert", RECEIVERS, ("routes", 0), "title", "to", ["ops", "dev"]),
         Editor("/settings/on-call?list=rotas&edit=week", "Handover time", "08:30", RECEIVERS, ("rotas", 0), "at", "zone", "Asia/Tokyo"),
         Editor("/settings/contacts?list=people&edit=mai", "Name", "Mai Ito", RECEIVERS, ("people", 0), "title", "email", "ito@example.com"),
-        Editor("/settings/contacts?list=senders&edit=email", "Sender address", "noc@example.com", RECEIVERS, ("senders", 0), "from", "language", "ja"),
+        Editor("/settings/channels?list=senders&edit=email", "Sender address", "noc@example.com", RECEIVERS, ("senders", 0), "from", "language", "ja"),
         Editor(f"/settings/maintenance?edit={window}", "Reason", "kernel", f"/maintenances/{window}", (), "reason", "announce", "Updates"),
         Editor("/reports/slos?edit=default/web", "Target", "99.5%", "/objectives/default%2Fweb", (), "target", "period", "28d"),
         Editor("/settings/status-pages?edit=acme", "Title", "ACME", "/status-pages/acme", (), "title", "color", "#0b5fff"),

@@ -31,37 +31,38 @@ class Site:
 
 @needs("slow")
 def test_selectors(lab):
-    """Each kind combines criteria in the same way, warns of a union, and names the monitors that it silences."""
+    """Each kind combines criteria in the same way, warns of a union of all three, and names the monitors that it silences."""
     site = Site(lab)
     site.apply(monitors=MONITORS)
     commands = ("maintenance start --for 1h", "mute add --for 1h", "report exclude --from 2020-01-01T00:00:00Z --for 1h --reason power",
                 "objective add slo{} --target 99%")
     rows = (("--service shop", "production staging", False),
-            ("--service shop --label env=staging", "production staging wiki", True),
-            ("--service shop --label env=staging --match any", "production staging wiki", True),
+            ("--service shop --label env=staging", "staging", False),
+            ("--service shop --label env=staging --match any", "production staging wiki", False),
             ("--service shop --label env=staging --match all", "staging", False),
-            ("wiki --service shop", "production staging wiki", True),
-            ("wiki staging --service shop --match all", "staging", False))
+            ("wiki --service shop", "production staging wiki", False),
+            ("wiki staging --service shop --match all", "staging", False),
+            ("own --service shop --label env=staging", "own production staging wiki", True))
     for command in commands:
         for i, (selector, names, warns) in enumerate(rows):
             line, covered = f"{command.format(i)} {selector}", [f"default/{name}" for name in names.split()]
             done = lab.cli(site.c, "-o", "json", *line.split())
-            equal((json.loads(done.stdout)["covered"], MIXED in done.stderr), (covered, warns), line)
+            equal((json.loads(done.stdout)["covered"], MIXED in done.stderr), (covered, warns and "objective" not in line), line)
             check("objective" in line or f"monitors: {', '.join(covered)}; organization: default" in done.stderr, f"{line}: {done.stderr}")
-    check("monitors: acme/orders, default/own; organizations: acme, default" in site.run(*"mute add --service db --for 1h".split()), "two organizations")
+    check("monitors: acme/orders, default/own; organizations: acme, default" in site.run(*"mute add --service db --org * --for 1h".split()), "two organizations")
 
-    union = site.c.api.items(f"{V1}/maintenances")[1]["id"]
+    union = site.c.api.items(f"{V1}/maintenances")[2]["id"]
     said = site.run("maintenance", "set", union, "--match", "all")
     check("monitors: default/staging;" in said and MIXED not in said, said)
     check("service shop with label env=staging" in site.run("maintenance", "list"), "the list shows how criteria are combined")
 
     mixed = {"services": ["shop"], "labels": {"env": "staging"}}
-    site.apply(status_pages=[{"name": "page", "components": [{"name": "Any", **mixed}, {"name": "All", **mixed, "match": "all"}]}])
+    site.apply(status_pages=[{"name": "page", "components": [{"name": "Any", **mixed, "match": "any"}, {"name": "All", **mixed}]}])
     equal([one["covers"] for one in site.c.api.must("GET", f"{V1}/status-pages/page")["components"]], [3, 1], "components")
     for kind, more in (("maintenances", DAILY), ("exclusions", PAST), ("objectives", {"name": "file", "target": "99%"})):
-        check(MIXED in site.apply(**{kind: [{**mixed, **more}]}), f"a union in {kind}")
-        said = site.apply(**{kind: [{**mixed, **more, "match": "all"}]})
-        check("0 created, 1 updated" in said and MIXED not in said, f"match: all changes the stored object of {kind}: {said}")
+        site.apply(**{kind: [{**mixed, **more, "match": "any"}]})
+        said = site.apply(**{kind: [{**mixed, **more}]})
+        check("0 created, 1 updated" in said and MIXED not in said, f"the default changes the stored object of {kind}: {said}")
 
     # The removal of a named monitor must not widen the selection.
     one = site.c.api.must("POST", f"{V1}/maintenances", {"monitors": ["staging"], "services": ["shop"], "match": "all", "for": "1h"})
