@@ -84,7 +84,7 @@ static const struct sample samples[] = {
 	{"createMaintenance", REFUSED, "maintenances", WINDOW("2h")},
 	{"setMaintenance", REFUSED, "maintenances/$maintenance", WINDOW("3h")},
 	{"endMaintenance", REFUSED, "maintenances/$maintenance/end"},
-	{"endSelectedMaintenance", REFUSED, "maintenances/end", "{\"monitors\":[\"shop\"]}"},
+	{"endSelectedMaintenance", REFUSED, "maintenances/end", "{\"monitors\":[\"spare\"]}"},
 	{"deleteMaintenance", REFUSED, "maintenances/$maintenance"},
 	{"createMute", REFUSED, "mutes", WINDOW("2h")},
 	{"deleteMute", REFUSED, "mutes/$mute"},

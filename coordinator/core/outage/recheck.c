@@ -92,13 +92,24 @@ static int64_t next_awaited_at(const struct watch *w, int64_t after_ms)
 	return at_ms;
 }
 
+/*
+ * Whether a recheck would replace the scheduled votes that are about to open an outage
+ * (confirm_pace.h). In a partial outage other bursts fail by chance, and a recheck shows soonest
+ * that it has become total, so there the previous recheck must have been in vain.
+ */
+static bool would_veto_outage(const struct watch *w, int64_t now_ms)
+{
+	return !w->down && confirm_pace_blocks_burst(w, now_ms) &&
+	       (w->burst.rechecks || !partial_is_ongoing(w));
+}
+
 int64_t recheck_burst_at(const struct watch *w, int64_t now_ms)
 {
 	int64_t done_ms = recheck_done_at(w);
 	int64_t at_ms = next_awaited_at(w, max_i64(burst_started_at(w), done_ms));
 
 	if (w->burst.goal != BURST_NONE || !confirm_pace_allows_bursts(w) ||
-		confirm_pace_blocks_burst(w, now_ms))
+		would_veto_outage(w, now_ms))
 		return INT64_MAX;
 	return max_i64(at_ms, w->denied_until_ms);
 }
