@@ -156,8 +156,8 @@ def test_dashboard_pickers(lab: Lab) -> None:
     look(browser, "pickers")
     save(browser, "Create")
     page = must("GET", f"{V1}/status-pages/acme")
-    equal([page["organization"], page["email_channel"], page["color"], page["components"][0]["monitors"], page["components"][0]["match"]],
-          ["acme", "acme/mail", "#0b5fff", ["shop"], "all"], "the status page")
+    equal([page["organization"], page["email_channel"], page["color"], page["components"][0]["monitors"], page["components"][0].get("match")],
+          ["acme", "acme/mail", "#0b5fff", ["shop"], None], "the status page")
 
     unfold(browser, "/settings/regions?new=1")
     fill(browser, "Name", "osaka")

@@ -72,7 +72,7 @@ def test_move(lab: Lab) -> None:
     lab.wait_all_votes(c, monitor, 60)
     equal(not_moved(), sorted(p.name for p in probes), "probes that have not moved")
     shown = lab.cli(c, "status").stdout
-    check(all(words in shown for words in ("not moved", "upgrade it", f"{old_port} is open", *(p.name for p in probes))), shown)
+    check(all(words in shown for words in ("not moved", "correct coordinator.addresses", f"{old_port} is open", *(p.name for p in probes))), shown)
 
     # A probe that is away during the move finds the former port open.
     probes[0].stop()

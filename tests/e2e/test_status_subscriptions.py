@@ -113,7 +113,7 @@ def test_status_subscription(lab: Lab) -> None:
     person = f"{V1}/people/Bert@example.test"
     equal(c.api.must("GET", person)["registered"], [{"what": "subscriber of the status page", "name": "acme"}], "what is stored about a person")
     c.api.must("DELETE", person)
-    cli(lab, c, "remove", "acme")
+    cli(lab, c, "remove", "acme", "--force")
     c.kill()
     c.start()
     equal([c.api.must("GET", f"{V1}/people/{name}@example.test")["registered"] for name in ("bert", "eve")], [[], []], "what is left")
