@@ -3,7 +3,7 @@
 import json
 import re
 
-from browser import Browser, fill, press, value_of
+from browser import Browser, fill, press
 from lab import Coordinator, Lab, check, equal, wait_for, write
 from needs import needs
 from peers import Site
@@ -131,7 +131,7 @@ def test_dashboard_one_probe(lab: Lab) -> None:
     visit(browser, "/settings/maintenance?new=1")
     browser.wait_run("the days", "for (const x of document.querySelectorAll('main details')) x.open = true; return !!document.querySelector('details [type=checkbox]')")
     browser.click("details [type=checkbox]")
-    wait_for(lambda: value_of(browser, "Time zone") == "Asia/Tokyo", "the zone of a recurring maintenance")
+    browser.wait_run("the default zone of a recurring maintenance", "return !!document.querySelector('main [placeholder*=\"Asia/Tokyo\"]')")
     browser.click("main form .outcome a")
 
     visit(browser, "/settings/people")

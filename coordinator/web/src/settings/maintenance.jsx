@@ -3,6 +3,7 @@
 import { Wrench } from 'lucide';
 import { may, send } from '../api.js';
 import { ObjectPage } from '../forms/object_page.jsx';
+import { InheritedZone } from '../forms/inherited_zone.jsx';
 import { NextRun } from '../forms/next_run.jsx';
 import { SELECTOR_FIELDS, selectorWords } from '../forms/selector.jsx';
 import { moment, number, t } from '../i18n.js';
@@ -42,6 +43,9 @@ function withOneEnd(next, previous) {
   return to === previous.to ? { ...rest, for: length } : { ...rest, to };
 }
 
+/** The organization whose time zone a window of ORGANIZATION gets by default. @param {string} [organization] */
+const zoneOwner = (organization) => (timeZoneOf(organization ?? '') ? organization : ownOrganization.value);
+
 /** @type {Kind<'/maintenances'>} */
 const MAINTENANCE = {
   title: 'maintenance',
@@ -62,11 +66,10 @@ const MAINTENANCE = {
       boxes([...DAYS, ...MONTHLY], (x) => (MONTHLY.includes(x) ? t(x === 'last' ? 'plan_last' : 'plan_day', { n: x }) : dayWords(x)))(
         props,
       ),
+    zone: (props) => <InheritedZone {...props} organization={zoneOwner(props.organization)} />,
   },
   below: ({ organization, every, at, zone, from, for: length }) =>
-    !from && (
-      <NextRun of={{ organization: timeZoneOf(organization ?? '') ? organization : ownOrganization.value, every, at, zone, for: length }} />
-    ),
+    !from && <NextRun of={{ organization: zoneOwner(organization), every, at, zone, for: length }} />,
   heads: ['quiet_why', 'from', 'until', 'plan_repeat', 'monitors'],
   row: (m) => [
     m.reason ?? t('plan_no_reason'),
