@@ -12,7 +12,10 @@ json_t *first_results_await_ids(struct cli *cli, json_t *ids)
 	json_t *body = json_pack("{s:O}", "monitors", ids), *response = NULL;
 
 	(void)fflush(cli->out);
-	(void)!client_request(cli->client, "POST", "/api/v1/first-results", body, &response);
+	if (client_request(cli->client, "POST", "/api/v1/first-results", body, &response) != 200)
+		cli_note(cli,
+			"quorate: warning: the change is stored, but its first results are unknown; "
+			"'quorate monitor list' shows them");
 	json_decref(body);
 	return response;
 }

@@ -6,10 +6,12 @@ import socket
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+from browser import navigate
 from lab import Coordinator, Lab, check, equal, free_port, wait_for
 from names import Unbound
 from needs import needs
 from peers import Receiver, Site
+from test_cluster import Pair
 from test_dashboard_editor import start
 from ui_editor import TARGET_LABELS, edit_monitor
 
@@ -87,16 +89,57 @@ def test_first_results_of_api(lab: Lab) -> None:
         interrupted = pool.submit(apply, lab, c, [{**shop, "name": "last", "timeout": "25s"}])
         wait_for(lambda: c.api.call("GET", "/api/v1/monitors/last").status == 200, "the change")
         c.stop()
-        interrupted.result()  # the change is stored, so the command has succeeded
+        check("the change is stored, but" in interrupted.result(), "the messages of an interrupted wait")
+
+
+@needs("peers", seconds=8)
+def test_first_results_of_customers_and_edits(lab: Lab) -> None:
+    """A customer learns why her target cannot be checked, but no address. `monitor edit` reports the result too."""
+    names = Unbound(lab, records={"nas.example.net": "192.168.77.5", "www.example.net": "127.0.0.1"}).run()
+    c = lab.coordinator(channels=[Receiver(lab).channel]).start()
+    lab.trio(c, name_servers=[names.address])
+    c.api.must("POST", "/api/v1/organizations", {"name": "acme"})
+    key = lab.secret(c.api.must("POST", "/api/v1/keys", {"name": "customer", "role": "editor", "organization": "acme"})["secret"])
+    report = c.api.must("POST", "/api/v1/monitors?wait=true", {"name": "nas", "http": "http://nas.example.net/"}, key=key)["first_results"]
+    has_lines("\n".join(report["warnings"]), "nas: cannot be checked: .*its address is private")
+    check("192.168" not in str(report) and "probe.yml" not in str(report), f"the operator's details: {report}")
+
+    lab.monitor(c, "shop", "http", f"http://www.example.net:{Site(lab, rules=RULES).port}/moved")
+    lab.env["VISUAL"] = "sed -i s/moved/admin/"
+    done = lab.cli(c, "monitor", "edit", "shop")
+    check(done.returncode == 0 and "shop: is down: status 401" in done.stderr, str(done))
+
+
+@needs("netns", "root", "servers", "slow", seconds=40)
+def test_first_results_of_pair(lab: Lab) -> None:
+    """On PostgreSQL, a standby passes the wait on. A failover during it changes no exit status, and the successor has the monitor."""
+    pair = Pair(lab, channels=[Receiver(lab).channel])
+    pair.trio()
+    url = f"http://127.0.0.1:{Site(lab, rules=RULES).port}/admin"
+    has_lines(apply(lab, pair.second, [{"name": "shop", "http": url}]), "shop: is down: status 401")
+    with socket.create_server(("127.0.0.1", 0)) as silent, ThreadPoolExecutor() as pool:
+        interrupted = pool.submit(apply, lab, pair.second, [{"name": "hangs", "http": f"http://127.0.0.1:{silent.getsockname()[1]}/", "timeout": "25s"}])
+        wait_for(lambda: pair.first.api.call("GET", "/api/v1/monitors/hangs").status == 200, "the change")
+        pair.first.kill()
+        check(re.search("the change is stored, but|hangs: ", interrupted.result()), "the messages of an interrupted wait")
+    wait_for(lambda: lab.cli(pair.second, "monitor", "show", "hangs").returncode == 0, "the successor", 60)
 
 
 @needs("peers", "browser", "slow", seconds=25)
 def test_first_results_of_dashboard(lab: Lab) -> None:
-    """Save shows the first result of the changed check."""
+    """Save shows the first result of the changed check, also if the editor was left before it arrives."""
     c, browser = start(lab)
-    lab.trio(c)
+    probes = lab.trio(c)
     url = f"http://localhost:{Site(lab, rules=RULES).port}"
     shop = lab.monitor(c, "shop", "http", url)
     for path, words, tone in ("/admin", "Saved. shop: is down: status 401", "t-down"), ("/", "is up.", "t-up"):
         edit_monitor(browser, shop, {TARGET_LABELS.get("http", "Target"): url + path})
         browser.wait_text(f".outcome .{tone}", words, 30)
+
+    for probe in probes:
+        probe.freeze()
+    edit_monitor(browser, shop, {TARGET_LABELS.get("http", "Target"): url + "/admin", "Interval": "30", "Timeout": "25"})
+    navigate(browser, "/alerts")
+    for probe in probes:
+        probe.thaw()
+    browser.wait_text("body", "shop: is down: status 401", 60)
