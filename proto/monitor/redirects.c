@@ -2,6 +2,7 @@
 #include "proto/monitor/redirects.h"
 
 #include "proto/base/url.h"
+#include "proto/monitor/monitor.h"
 
 #include <string.h>
 
@@ -31,7 +32,7 @@ int redirects_connect_port(const struct monitor *m, const char *url)
 	if (connect_to == NULL || !have_same_host(m->target, url))
 		return 0;
 	int chosen = port_of(connect_to), own = port_of(m->target), wanted = port_of(url);
-	if (url_is_https(m->target) == url_is_https(url))
+	if (monitor_uses_tls(m) == url_is_https(url))
 		return own == wanted ? chosen : 0;
 	bool is_upgrade = url_is_https(url) && own == HTTP_PORT && wanted == HTTPS_PORT;
 	return is_upgrade && chosen == HTTP_PORT ? HTTPS_PORT : 0;
