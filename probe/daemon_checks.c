@@ -86,11 +86,10 @@ static void discard_if_clock_fault(struct daemon *d, struct result *r, int64_t n
 
 static void done_cb(void *arg, struct job *job, struct result *result);
 
-static void report_restriction(
-	struct daemon *d, struct job *job, int64_t round, enum restriction restriction)
+static void report_restriction(struct daemon *d, struct job *job, int64_t round)
 {
 	struct result r;
-	bounds_forbidden_result(&d->conf, &r, job, round, restriction);
+	bounds_forbidden_result(&d->conf, &d->policy, &r, job, round);
 	agent_add(d->agent, &r, clock_now_ms());
 }
 
@@ -104,7 +103,7 @@ void daemon_run_cb(void *arg, struct job *job, int64_t round)
 		certs_set_clock(engine_certs(d->engine), agent_clock_offset_ms(d->agent));
 		engine_run(d->engine, job, round, done_cb, d);
 	} else {
-		report_restriction(d, job, round, restriction);
+		report_restriction(d, job, round);
 	}
 }
 

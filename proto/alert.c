@@ -26,6 +26,7 @@ _Static_assert(sizeof(enum alert_kind) == sizeof(int), "FIELD_ENUM is an int");
 #define OF alert_monitor
 static const struct field monitor_fields[] = {
 	ROW("id", id, .type = FIELD_ID), TEXT("name", name, 0), TEXT("type", type, 0), TEXT("target", target, 0),
+	ROW("other_hosts", other_hosts, .type = FIELD_STRINGS, .max = HOST_LIST_MAX, .flags = FIELD_SPARSE),
 	TEXT("service", service, FIELD_ALWAYS), TEXT("external_id", external_id, FIELD_ALWAYS), TEXT("memo", memo, 0), OTHERS};
 const struct schema alert_monitor_schema = SCHEMA("alert_monitor", monitor_fields);
 #undef OF

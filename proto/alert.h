@@ -19,6 +19,7 @@
 struct alert_monitor {
 	struct id id;
 	char *name, *type, *target, *service, *external_id, *memo;
+	struct strings other_hosts;
 	struct json_block others;
 };
 

@@ -162,12 +162,13 @@ static const struct schema ping_schema = {.name = "ping", FIELDS(ping_fields), .
 #define OF(member) offsetof(struct family_finding, member)
 static const struct field family_fields[] = {
 	{.name = "family", .type = FIELD_ENUM, .offset = OF(family), .flags = FIELD_REQUIRED, .names = address_family_names,
-		.doc = "`ipv4` or `ipv6`."},
+		.doc = "`ipv4` or `ipv6`. For a host also `both`, or `auto` if it has no address."},
 	{.name = "verdict", .type = FIELD_ENUM, .offset = OF(verdict), .flags = FIELD_REQUIRED, .names = verdict_names,
 		.doc = "What was found."},
 	{.name = "reason", .type = FIELD_CUSTOM, .offset = OF(reason), .custom = &reason_custom, .fallback = "\"ok\"",
 		.doc = "Code of the reason."},
 	TEXT(detail, RESULT_DETAIL_MAX_BYTES, "A description of the result."),
+	TEXT(host, HOST_NAME_MAX_BYTES + 1, "With `request.other_hosts`, the host."),
 	TEXT(address, ADDRESS_MAX, "The address and port that were connected to."),
 	US(total_us, "Time that it took."),
 	INT(status, 0, 999, "Status code."),
@@ -257,7 +258,7 @@ static const struct field result_fields[] = {
 	{.name = "families", .type = FIELD_LIST, .offset = OF(families), .sub = &family_schema, .max = 2,
 		.doc = "With `request.family: both`, what each family found."},
 	{.name = "addresses", .type = FIELD_LIST, .offset = OF(addresses), .sub = &family_schema, .max = ADDRESSES_MAX,
-		.doc = "With `request.addresses: all`, the result of each address."},
+		.doc = "With `request.addresses: all`, the result of each address; with `request.other_hosts`, of each host."},
 	{.name = "addresses_left_out", .type = FIELD_INT, .offset = OF(addresses_left_out), .min = 0, .max = COUNT_MAX,
 		.flags = FIELD_SPARSE, .fallback = "0", .doc = "Further addresses of the name, which were not checked."},
 	INT(loop_lag_us, 0, COUNT_MAX, "The probe's own delay when the check ended."),

@@ -128,9 +128,12 @@ static void print_addresses(struct cli *cli, const json_t *addresses)
 	size_t i;
 
 	json_array_foreach (addresses, i, one)
-		evidence_printf(cli, i == 0 ? "addresses" : "", "%s %s: %s",
-			value_text(one, "address", "?"), value_text(one, "verdict", "?"),
-			value_text(one, "detail", "-"));
+		evidence_printf(cli,
+			i > 0                   ? ""
+			: value_at(one, "host") ? "hosts"
+						: "addresses",
+			"%s %s: %s", value_text(one, "host", value_text(one, "address", "?")),
+			value_text(one, "verdict", "?"), value_text(one, "detail", "-"));
 }
 
 static void print_response_headers(struct cli *cli, const json_t *headers)

@@ -4,12 +4,14 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/core/quorum.h"
 #include "coordinator/explain/audience.h"
+#include "coordinator/explain/host_findings.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/redirect_notice.h"
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
+#include "proto/monitor/host_list.h"
 
 #include <stdlib.h>
 
@@ -187,6 +189,40 @@ static void add_remedy(struct first_report *f, const char *name, const json_t *e
 	free(regions);
 }
 
+/* The region of a vote in which host I fails (FAILS) or works; NULL: there is none. */
+static const char *region_of_host(const json_t *votes, size_t i, bool fails)
+{
+	const json_t *vote;
+	size_t k;
+
+	json_array_foreach (votes, k, vote) {
+		enum verdict verdict = host_verdict(json_array_get(host_findings(vote), i));
+
+		if (first_report_has_result(vote) && verdict != VERDICT_NONE &&
+			(verdict == VERDICT_DOWN) == fails)
+			return member_text(vote, "region");
+	}
+	return NULL;
+}
+
+/* Any working host proves a seat, so a region that can never reach another one still votes. */
+static void add_unreached_hosts(
+	struct first_report *f, const struct monitor *m, const char *name, const json_t *votes)
+{
+	char host[MONITOR_HOST_SIZE];
+
+	for (int i = 0; monitor_has_other_hosts(m) && i < monitor_count_hosts(m); i++) {
+		const char *fails = region_of_host(votes, (size_t)i, true),
+			   *works = region_of_host(votes, (size_t)i, false);
+
+		monitor_host(m, i, host);
+		if (fails && works)
+			add_notice(f,
+				line("%s: %s fails from %s but works from %s, so that region reports an outage too early; let its probes reach the host, or leave it out of 'regions'",
+					name, host, fails, works));
+	}
+}
+
 static json_t *warning_of(const char *name, enum first_result result, const char *detail)
 {
 	switch (result) {
@@ -241,6 +277,7 @@ static void describe(struct first_report *f, const struct monitor *m, const char
 		json_array_append_new(f->warnings, warning_of(name, result, detail));
 	f->n_unnamed[result] += warns && !is_named;
 	add_remedy(f, name, explanation, &s, result);
+	add_unreached_hosts(f, m, name, json_object_get(explanation, "votes"));
 	if (redirect)
 		add_notice(f, line("%s: %s", name, redirect));
 }

@@ -8,7 +8,7 @@
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
-#include "proto/monitor/monitor.h"
+#include "proto/monitor/host_list.h"
 #include "quorate/limits.h"
 #include "quorate/minmax.h"
 
@@ -69,7 +69,7 @@ static bool expects_votes(
 }
 
 /* Adds M to the report. Returns false if it needs more time. After a failure all votes are awaited,
- * because they show whether the failure is regional. */
+ * because they show whether the failure is regional. Any vote can show that of one host. */
 static bool examine(struct waiting *w, const struct monitor *m)
 {
 	const struct coordinator *c = w->r->coordinator;
@@ -77,8 +77,9 @@ static bool examine(struct waiting *w, const struct monitor *m)
 	int decision = member_enum(explanation, "decision", decision_names, DECISION_UNDETERMINED);
 	int64_t limit_ms = min_i64(
 		m->timeout_ms + check_traits(m->type)->max_delay_ms + MARGIN_MS, WAIT_MAX_MS);
-	bool is_awaited = decision != DECISION_UP && decision != DECISION_DEGRADED &&
-			  expects_votes(c, &m->id, explanation);
+	bool works = decision == DECISION_UP || decision == DECISION_DEGRADED;
+	bool is_awaited =
+		(!works || monitor_has_other_hosts(m)) && expects_votes(c, &m->id, explanation);
 	bool is_done = !is_awaited || clock_now_ms() - w->started_at_ms >= limit_ms;
 
 	if (is_done)

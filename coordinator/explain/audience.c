@@ -8,6 +8,7 @@
 
 #include "coordinator/explain/change_words.h"
 #include "coordinator/explain/changes.h"
+#include "coordinator/explain/host_findings.h"
 #include "coordinator/registry/registry.h"
 #include "coordinator/explain/place_words.h"
 #include "proto/alert_view.h"
@@ -130,10 +131,18 @@ static const struct shown hop_shown[] = {{.name = "url"}, {.name = "status"}, {.
 	{.name = "total_us"}, {.name = "phases"}, {.name = "certificate_days"},
 	{.name = "certificate_subject"}, {0}};
 
-static const struct shown family_shown[] = {{.name = "family"}, {.name = "verdict"},
-	{.name = "reason"}, {.name = "detail", .make = finding_detail}, {.name = "total_us"},
-	{.name = "status"}, {.name = "certificate_days"}, {.name = "sent"}, {.name = "received"},
-	{.name = "rtt_us"}, {0}};
+static const struct shown family_shown[] = {{.name = "family"}, {.name = "host"},
+	{.name = "verdict"}, {.name = "reason"}, {.name = "detail", .make = finding_detail},
+	{.name = "total_us"}, {.name = "status"}, {.name = "certificate_days"}, {.name = "sent"},
+	{.name = "received"}, {.name = "rtt_us"}, {0}};
+
+/* Customers see the hosts that they have listed, but no addresses. */
+static json_t *own_hosts(const json_t *findings, const json_t *whole)
+{
+	return host_findings(whole) && !text_same(member_text(whole, "fate"), "excluded")
+		       ? filter_value(findings, family_shown)
+		       : NULL;
+}
 
 /* These headers name proxies and caches, which may be machines of the operator. */
 static bool names_proxy(const char *header)
@@ -188,7 +197,7 @@ static const struct shown observed_shown[] = {{.name = "status"}, {.name = "valu
 	{.name = "seen"}, {.name = "accepted"}, {.name = "headers"}, {.name = "body_excerpt"},
 	{.name = "certificate"}, {.name = "ping"}, {.name = "dns"}, {.name = "measures"},
 	{.name = "hops", .inside = hop_shown}, {.name = "journey"}, {.name = "failed_requests"},
-	{.name = "families", .inside = family_shown},
+	{.name = "families", .inside = family_shown}, {.name = "addresses", .make = own_hosts},
 	{.name = "response_headers", .make = without_via}, {.name = "excerpt_public"}, {0}};
 
 /* ---- votes */
@@ -238,7 +247,8 @@ static const struct shown vote_shown[] = {{.name = "probe", .make = probe_anonym
 	{.name = "value", .make = unless_excluded}, {.name = "seen", .make = unless_excluded},
 	{.name = "duration_ms"}, {.name = "phases", .make = unless_excluded},
 	{.name = "certificate", .make = unless_excluded}, {.name = "ping", .make = unless_excluded},
-	{.name = "hops", .make = vote_hops}, {.name = "journey", .make = unless_excluded}, {0}};
+	{.name = "hops", .make = vote_hops}, {.name = "journey", .make = unless_excluded},
+	{.name = "addresses", .make = own_hosts}, {0}};
 
 /* ---- alerts */
 
@@ -248,7 +258,8 @@ static const struct shown evidence_shown[] = {{.name = "at"}, {.name = "kind"},
 
 /* The memo is for those who get the alert. */
 static const struct shown monitor_shown[] = {{.name = "id"}, {.name = "name"}, {.name = "type"},
-	{.name = "target"}, {.name = "service"}, {.name = "external_id"}, {0}};
+	{.name = "target"}, {.name = "other_hosts"}, {.name = "service"}, {.name = "external_id"},
+	{0}};
 
 static const struct shown picture_shown[] = {{.name = "region"}, {.name = "taken_at"}, {0}};
 

@@ -7,7 +7,7 @@
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/base/utf8.h"
-#include "proto/monitor/monitor.h"
+#include "proto/monitor/host_list.h"
 #include "quorate/minmax.h"
 
 #include <stdlib.h>
@@ -385,6 +385,8 @@ static bool is_comparable(const struct result_comparison *c)
 	if (traits->has_steps || traits->needs_browser || traits->target == TARGET_NAME ||
 		traits->target == TARGET_PROGRAM || traits->witnessed)
 		return false;
+	if (monitor_has_other_hosts(c->monitor)) /* each result may describe another host */
+		return false;
 	/* If the request for an access token fails, the result describes that request. */
 	url_host(c->monitor->target, host);
 	if (c->monitor->request->auth.token_url && !resolved_addresses(c, host))
@@ -412,7 +414,7 @@ bool changes_edit_retargets(const char *options)
 {
 	static const char *const names[] = {"\"type\"", "\"target\"", "\"request.connect_to\"",
 		"\"request.family\"", "\"request.addresses\"", "\"request.proxy\"",
-		"\"request.source\"", "\"request.server_name\""};
+		"\"request.source\"", "\"request.server_name\"", "\"request.other_hosts\""};
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)
 		if (strstr(options, names[i]))

@@ -5,6 +5,7 @@
 #include "proto/base/i18n.h"
 #include "proto/base/member.h"
 #include "proto/monitor/domain.h"
+#include "proto/monitor/host_list.h"
 #include "proto/monitor/redirects.h"
 
 #include <string.h>
@@ -70,17 +71,27 @@ static json_t *insecure(const struct monitor *m UNUSED, const json_t *finding)
 	return NULL;
 }
 
+static struct redirect_end end_of(const json_t *hop)
+{
+	return (struct redirect_end){member_text(hop, "url"), member_text(hop, "address")};
+}
+
 static json_t *left_address(const struct monitor *m, const json_t *finding)
 {
-	const json_t *hops = json_object_get(finding, "hops"),
-		     *last = json_array_get(hops, json_array_size(hops) - 1);
+	const json_t *hops = json_object_get(finding, "hops");
+	const struct redirect_end last = end_of(json_array_get(hops, json_array_size(hops) - 1));
 	const char *option = m->request->connect_to ? "connect_to" : "addresses";
 	char host[URL_HOST_SIZE];
 
-	if (!redirects_left_address(m, member_text(json_array_get(hops, 0), "address"),
-		    member_text(last, "url"), member_text(last, "address")))
+	if (!redirects_left_address(m, end_of(json_array_get(hops, 0)), last))
 		return NULL;
-	url_host(member_text(last, "url"), host);
+	url_host(last.url, host);
+	if (monitor_has_other_hosts(m))
+		return json_pack("{s:s, s:s, s:o}", "host", host, "option", "other_hosts", "words",
+			json_sprintf(
+				tr("a listed host only redirects to %s, so its own page is not checked; "
+				   "make the final URL the target and name the first server in request.connect_to, or turn off expect.follow"),
+				host));
 	return json_pack("{s:s, s:s, s:o}", "host", host, "option", option, "words",
 		json_sprintf(
 			tr("request.%s applies only to the redirect, and the page of %s comes from another address; "

@@ -5,7 +5,7 @@
 #include "coordinator/core/quorum.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
-#include "proto/monitor/monitor.h"
+#include "proto/monitor/host_list.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -31,7 +31,7 @@ struct pending_probe {
 struct trial {
 	struct fleet *fleet;
 	struct monitor *m;
-	char host[MONITOR_HOST_SIZE];
+	char host[HOST_LIST_MAX][MONITOR_HOST_SIZE];
 	trial_fn result;
 	void *arg;
 	struct pending_probe pending[TRIAL_PROBES_MAX];
@@ -45,7 +45,11 @@ struct trial {
 /* Concurrent trials of one host, as in a CI pipeline, share the rate limit of that host. */
 static bool share_target(const struct trial *a, const struct trial *b)
 {
-	return text_same(a->host, b->host) && text_same(a->m->organization, b->m->organization);
+	for (int i = 0; i < monitor_count_hosts(a->m); i++)
+		for (int k = 0; k < monitor_count_hosts(b->m); k++)
+			if (text_same(a->host[i], b->host[k]))
+				return text_same(a->m->organization, b->m->organization);
+	return false;
 }
 
 static void delay_repeats(const struct trial *t, int64_t ms)
@@ -147,13 +151,13 @@ static bool has_capacity(const struct fleet *f, const struct monitor *m)
 struct trial *trial_start(struct fleet *f, struct monitor *m, trial_fn result, void *arg)
 {
 	struct trial *t;
-	int port;
 
 	if (!has_capacity(f, m))
 		return NULL;
 	t = mem_alloc(sizeof(*t));
 	*t = (struct trial){.fleet = f, .m = m, .result = result, .arg = arg};
-	monitor_destination(m, t->host, &port);
+	for (int i = 0; i < monitor_count_hosts(m); i++)
+		monitor_host(m, i, t->host[i]);
 	timer_init(&t->repeat_timer, f->c->loop, repeat_cb, t);
 	DL_APPEND(f->trials, t);
 	choose_probes(t);

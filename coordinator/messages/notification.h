@@ -53,7 +53,7 @@ struct notification_row {
 	char *text;        /* owned; only that of the memo may have several lines */
 	bool is_optional;  /* it is left out if a receiver has no room for all rows */
 };
-#define NOTIFICATION_ROWS_MAX 26
+#define NOTIFICATION_ROWS_MAX 27
 
 /* An alert that a digest or a bundle lists. Only the fields that the list includes are set. */
 struct notification_item {

@@ -7,6 +7,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/facts_ja.h"
 #include "coordinator/explain/seat_words.h"
+#include "coordinator/messages/notification_hosts.h"
 #include "coordinator/messages/short_reason.h"
 #include "coordinator/messages/one_seat.h"
 #include "coordinator/messages/cause.h"
@@ -384,7 +385,9 @@ static void add_target(struct notification *n, const struct alert *alert)
 	int64_t period_ms;
 
 	if (n->for_program || !target || !notification_is_about_job(alert)) {
-		notification_add_row(n, LABEL_TARGET, target);
+		char *hosts = n->for_program ? NULL : notification_hosts_target(alert, n->language);
+		notification_add_row(n, LABEL_TARGET, hosts ? hosts : target);
+		free(hosts);
 		return;
 	}
 	if (duration_parse(target, &period_ms) != 0) {

@@ -4,9 +4,11 @@
 #include "coordinator/explain/alert_paths.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/change_words.h"
+#include "coordinator/explain/host_findings.h"
 #include "coordinator/explain/paths.h"
 #include "coordinator/explain/stop_words.h"
 #include "coordinator/messages/notification_digest.h"
+#include "coordinator/messages/notification_hosts.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -159,18 +161,33 @@ static char *describe_address(const struct notification *n, const json_t *observ
 		address, count);
 }
 
+/* Where the connections of ALERT stop. With several hosts, the words begin with the traced one. */
+static char *describe_path_end(const struct notification *n, const json_t *observed)
+{
+	const struct alert *alert = &n->event.alert;
+	char *words = notification_path_end(alert, member_text(observed, "address"), n->language);
+	json_t *paths = words ? json_block_load(&alert->paths) : NULL;
+	const char *host = member_text(
+		host_at_address(observed, value_text(paths, "failing.address", "")), "host");
+	char *text = host ? mem_printf("%s: %s", host, words) : mem_strdup(words);
+
+	json_decref(paths);
+	free(words);
+	return text;
+}
+
 void notification_add_findings(struct notification *n)
 {
 	const struct alert *alert = &n->event.alert;
 	json_t *changes = json_block_load(&alert->changes),
 	       *observed = json_block_load(&alert->observed);
-	const char *address = member_text(observed, "address");
 
+	add_optional_row(n, LABEL_HOSTS, notification_hosts_list(alert, n->language));
 	add_optional_row(n, LABEL_ERROR, regional_error(n));
 	add_optional_row(n, LABEL_PAGE_TITLE, mem_strdup(member_text(observed, "title")));
 	add_optional_row(n, LABEL_ADDRESS, describe_address(n, observed));
 	add_optional_row(n, LABEL_CHANGES, list_changes(n, changes));
-	add_path_end(n, notification_path_end(alert, address, n->language), 0, 0);
+	add_path_end(n, describe_path_end(n, observed), 0, 0);
 	json_decref(observed);
 	json_decref(changes);
 }

@@ -4,6 +4,7 @@
 #include "coordinator/messages/cause.h"
 #include "coordinator/messages/notification_certificate.h"
 #include "coordinator/messages/notification_diagnosis.h"
+#include "coordinator/messages/notification_hosts.h"
 #include "proto/base/buf.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
@@ -404,8 +405,8 @@ static const char *handling_suffix(const struct notification *n, const struct al
 	return "";
 }
 
-/* Adds "shop front (K7F-2QX)" to OUT. Kinds other than "down" are named, and organizations where
- * there are several. */
+/* Adds "shop front (K7F-2QX)" to OUT. Failed hosts are named, or else kinds other than "down", and
+ * organizations where there are several. */
 static void put_alert(const struct notification *n, struct buf *out, const struct alert *alert)
 {
 	const char *name = notification_name_of(alert, n->language),
@@ -414,8 +415,10 @@ static void put_alert(const struct notification *n, struct buf *out, const struc
 	next_part(out, is_japanese(n) ? "、" : ", ");
 	put_owner(n, out, alert);
 	put(out, "%s%s", name, notification_relapse_note(n, alert));
-	if (alert->kind != ALERT_DOWN)
-		put(out, ": %s", notification_words_of(alert)->noun[n->language]);
+	char *hosts = notification_hosts_failing(alert, n->language);
+	if (hosts || alert->kind != ALERT_DOWN)
+		put(out, ": %s", hosts ? hosts : notification_words_of(alert)->noun[n->language]);
+	free(hosts);
 	put(out, is_japanese(n) ? "（%s%s）" : " (%s%s)", case_id, handling);
 }
 

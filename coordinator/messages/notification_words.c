@@ -66,6 +66,9 @@ static const struct kind_words exhausted = {.lasts = {"has used up its error bud
 	{"error budget used up", "エラーバジェットの枯渇"}, {"had used up its error budget", "がエラーバジェットを使い切っていました"},
 	.timeless = "has used up its error budget"};
 
+static const struct kind_words some_hosts = {.lasts = {"has been failing at some of its hosts", "の一部のホストで障害が発生しています"},
+	{"works at all of its hosts again", "の一部のホストの障害が解消しました"}, {"some hosts fail", "一部のホストで障害"}};
+
 static const struct kind_words not_checked = {.lasts = {"has not been checked", "をチェックできていません"},
 	{"is being checked again", "のチェックが再開されました"}, {"not checked", "未チェック"}, {"was not checked", "をチェックできませんでした"}};
 
@@ -134,6 +137,7 @@ const char *const notification_labels[LABEL_COUNT][NOTIFICATION_LANGUAGES] = {
 	[LABEL_SCHEDULE] = {"Schedule", "スケジュール"},
 	[LABEL_CERTIFICATE] = {"Certificate", "証明書"},
 	[LABEL_REASON] = {"Reason", "原因"},
+	[LABEL_HOSTS] = {"Hosts", "ホスト"},
 	[LABEL_ERROR] = {"Error", "エラー"},
 	[LABEL_CHANGES] = {"What changed", "変化"},
 	[LABEL_PAGE_TITLE] = {"Page title", "ページのタイトル"},
@@ -210,6 +214,8 @@ const struct kind_words *notification_words_of(const struct alert *alert)
 		return outage_facts_failing_wall_ms(alert) != UNSET ? &seen_failing : &seen_down;
 	if (outage_facts_is_loss(alert))
 		return &kinds[ALERT_LOSS];
+	if (kind == ALERT_ADDRESSES && alert->monitor.other_hosts.n > 0)
+		return &some_hosts;
 	if (one_seat_is_silent(alert))
 		return &not_checked;
 	if (outage_facts_is_down_again(alert))

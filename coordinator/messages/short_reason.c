@@ -2,6 +2,7 @@
 #include "coordinator/messages/short_reason.h"
 
 #include "coordinator/explain/audience.h"
+#include "coordinator/messages/notification_hosts.h"
 #include "coordinator/messages/notification_words.h"
 #include "coordinator/explain/facts_ja.h"
 #include "coordinator/messages/one_seat.h"
@@ -79,9 +80,9 @@ char *short_reason_shared(const struct alert *alert, enum notification_language 
 		return one_seat_cause(alert, language);
 	char *outage = format_current_outage(alert, language);
 
-	return outage ? outage
-		      : format_check_reason(
-				alert, &alert->reason, status_in(alert->reason.text), language);
+	if (outage || (outage = notification_hosts_failing(alert, language)))
+		return outage;
+	return format_check_reason(alert, &alert->reason, status_in(alert->reason.text), language);
 }
 
 char *short_reason(const struct alert *alert, const char *noun, enum notification_language language)
@@ -89,7 +90,7 @@ char *short_reason(const struct alert *alert, const char *noun, enum notificatio
 	if (one_seat_is_silent(alert))
 		return one_seat_reason(alert, language);
 	char *outage = format_current_outage(alert, language);
-	if (outage)
+	if (outage || (outage = notification_hosts_failing(alert, language)))
 		return outage;
 	char *figures = format_figures(&alert->reason, noun, language);
 	int status = status_in(alert->reason.text);

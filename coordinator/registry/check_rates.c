@@ -11,6 +11,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "proto/monitor/host_list.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -34,13 +35,10 @@ static struct check_rates *check_rates_find(struct check_rates *loads, const cha
 	return load;
 }
 
-static struct check_rates *check_rates_of(struct check_rates **loads, const struct monitor *m)
+static struct check_rates *check_rates_of(struct check_rates **loads, const char *host)
 {
-	struct check_rates *load;
-	char host[URL_HOST_SIZE];
+	struct check_rates *load = check_rates_find(*loads, host);
 
-	url_host(m->target, host);
-	load = check_rates_find(*loads, host);
 	if (load)
 		return load;
 	load = mem_alloc(sizeof(*load) + strlen(host) + 1);
@@ -56,20 +54,22 @@ int check_rates_weight(const struct monitor *m)
 
 void check_rates_change(struct check_rates **loads, const struct monitor *m, int sign)
 {
-	struct check_rates *load;
+	char host[MONITOR_HOST_SIZE];
 	int64_t each_rate =
 		m->enabled && !check_traits(m->type)->witnessed
 			? sign * 60000 * RATE_ONE / m->interval_ms * check_rates_weight(m)
 			: 0;
 
-	if (each_rate == 0)
-		return;
-	load = check_rates_of(loads, m);
-	load->each_rate += each_rate;
-	load->all_rate += each_rate * m->quorum.seats * m->quorum.per_seat;
-	if (load->each_rate == 0 && load->all_rate == 0) {
-		HASH_DEL(*loads, load);
-		free(load);
+	for (int i = 0; each_rate != 0 && i < monitor_count_hosts(m); i++) {
+		monitor_limited_host(m, i, host);
+		struct check_rates *load = check_rates_of(loads, host);
+
+		load->each_rate += each_rate;
+		load->all_rate += each_rate * m->quorum.seats * m->quorum.per_seat;
+		if (load->each_rate == 0 && load->all_rate == 0) {
+			HASH_DEL(*loads, load);
+			free(load);
+		}
 	}
 }
 
@@ -130,20 +130,17 @@ static void check_each(struct registry *r, const char *host, double all, double 
 		host, share / 60, probe->name, (long long)probe->announced.per_destination);
 }
 
-void check_rates_check(struct registry *r, struct check_rates *changes, const struct monitor *m,
-	const char *base, struct problems *p)
+static void check_host(struct registry *r, struct check_rates *changes, const struct monitor *m,
+	const char *host, const char *path, struct problems *p)
 {
 	static const struct check_rates none;
-	char path[REGISTRY_PATH_BYTES], host[URL_HOST_SIZE];
-
-	url_host(m->target, host);
 	const struct check_rates *now = check_rates_find(r->loads, host),
 				 *change = check_rates_find(changes, host);
 	now = now ? now : &none;
 	change = change ? change : &none;
 	const double all = (double)(now->all_rate + change->all_rate) / RATE_ONE,
 		     each = (double)(now->each_rate + change->each_rate) / RATE_ONE;
-	registry_path(path, base, "interval");
+
 	if (all > (double)r->per_target && is_customers(m))
 		problems_add(p, path,
 			"%s would be checked more often than %lld times per minute, which is the limit for all monitors "
@@ -155,4 +152,16 @@ void check_rates_check(struct registry *r, struct check_rates *changes, const st
 			host, all, (long long)r->per_target);
 	else if (m->enabled)
 		check_each(r, host, all, each, m, path, p);
+}
+
+void check_rates_check(struct registry *r, struct check_rates *changes, const struct monitor *m,
+	const char *base, struct problems *p)
+{
+	char path[REGISTRY_PATH_BYTES], host[MONITOR_HOST_SIZE];
+
+	registry_path(path, base, "interval");
+	for (int i = 0; i < monitor_count_hosts(m); i++) {
+		monitor_limited_host(m, i, host);
+		check_host(r, changes, m, host, path, p);
+	}
 }

@@ -97,6 +97,12 @@ enum restriction registry_restriction(const struct probe *probe, const struct mo
 	return capabilities_check(&probe->announced, &probe->policy, m);
 }
 
+const struct monitor *registry_restricted_host(
+	const struct probe *probe, const struct monitor *m, struct one_host *room)
+{
+	return capabilities_restricted_host(&probe->announced, &probe->policy, m, room);
+}
+
 bool registry_eligible(struct registry *r, const struct probe *probe, const struct monitor *m)
 {
 	return registry_serves(r, probe, m) && registry_restriction(probe, m) == RESTRICTION_NONE;
@@ -142,6 +148,8 @@ static const char *field_of(enum restriction restriction)
 		return "type";
 	case RESTRICTION_SAME:
 		return "expect.same";
+	case RESTRICTION_HOSTS:
+		return "request.other_hosts";
 	case RESTRICTION_METHOD:
 		return "request.method";
 	case RESTRICTION_INTERVAL:
@@ -154,7 +162,7 @@ static const char *field_of(enum restriction restriction)
 struct restrictions {
 	char text[240], remedy[RESTRICTION_REMEDY_SIZE];
 	int n, n_named;
-	enum restriction restriction; /* the first one's */
+	const char *field; /* that causes the first one */
 };
 
 /* The remedy ends the message, so it takes its room from the list of probes. */
@@ -163,16 +171,22 @@ static void add_restriction(struct registry *r, struct restrictions *all, const 
 {
 	char words[RESTRICTION_TEXT_SIZE], one[sizeof(all->text)];
 	size_t used = strlen(all->text);
+	struct one_host room;
+	const struct monitor *host = registry_restricted_host(probe, m, &room);
 
 	if (all->n++ == 0) {
-		all->restriction = restriction;
-		remedy_for_restriction(r, restriction, m, all->remedy);
+		/* Only the monitor of a further host has a text of its own. */
+		bool is_further = host->target != m->target ||
+				  host->request->server != m->request->server ||
+				  host->request->connect_to != m->request->connect_to;
+		all->field = field_of(is_further ? RESTRICTION_HOSTS : restriction);
+		remedy_for_restriction(r, restriction, host, all->remedy);
 	}
 	if (all->n_named == NAMED_MAX)
 		return;
 	tr_format(one, sizeof(one), "%s%.32s (%.24s) %.48s", used ? ", " : "", probe->name,
 		probe->region,
-		restriction_text_translated(restriction, &probe->announced, m, words));
+		restriction_text_translated(restriction, &probe->announced, host, words));
 	if (used > 0 && used + strlen(one) + strlen(all->remedy) >= sizeof(all->text))
 		return;
 	memcpy(all->text + used, one, strlen(one) + 1);
@@ -195,6 +209,6 @@ void registry_judge(
 		return;
 	if (all.n > all.n_named)
 		tr_format(more, sizeof(more), ", and %d more", all.n - all.n_named);
-	problems_add_at(p, base, field_of(all.restriction),
-		"no probe of its regions would check it: %s%s; %s", all.text, more, all.remedy);
+	problems_add_at(p, base, all.field, "no probe of its regions would check it: %s%s; %s",
+		all.text, more, all.remedy);
 }

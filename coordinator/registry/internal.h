@@ -262,7 +262,8 @@ void plan_marks_clear(struct mark **marks);
 struct check_rates;
 /* Adds (SIGN 1) or takes away (-1) what M's checks are for its host. */
 void check_rates_change(struct check_rates **loads, const struct monitor *m, int sign);
-/* How many checks one check of M counts as. The number of a name's addresses is not known here. */
+/* How many checks one check of M counts as at each host. The number of a name's addresses is not
+ * known here. */
 int check_rates_weight(const struct monitor *m);
 void check_rates_clear(struct check_rates **loads);
 /* Problems when the host of M would be checked more often than its probes or per_target allow, after the

@@ -494,6 +494,9 @@ bool registry_serves(struct registry *r, const struct probe *probe, const struct
  * or it has announced nothing yet.
  */
 enum restriction registry_restriction(const struct probe *probe, const struct monitor *m);
+/* The monitor with which that restriction is described: see capabilities_restricted_host(). */
+const struct monitor *registry_restricted_host(
+	const struct probe *probe, const struct monitor *m, struct one_host *room);
 /* Whether both registry_serves() and registry_restriction() allow PROBE to check M. */
 bool registry_eligible(struct registry *r, const struct probe *probe, const struct monitor *m);
 /* Stores the capabilities that PROBE announced. Returns whether they have changed. */

@@ -12,6 +12,10 @@ const struct stored_field *stored_fields(void)
 		{STORE_NOTIFIED, "withheld_own_side", SINCE_ANY},
 		{STORE_MONITOR, "request.url_secrets", SINCE_0_11_0},
 		{STORE_PROBE, "announced.url_secrets", SINCE_ANY},
+		{STORE_MONITOR, "request.other_hosts", SINCE_0_11_0},
+		{STORE_MONITOR, "expect.working_hosts", SINCE_0_11_0},
+		{STORE_PROBE, "announced.other_hosts", SINCE_ANY},
+		{STORE_ALERT_KIND, "monitor.other_hosts", SINCE_ANY},
 		{STORE_MUTE, "own_side", SINCE_ANY},
 		{0},
 	};

@@ -9,7 +9,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/monitor/monitor.h"
+#include "proto/monitor/host_list.h"
 
 #include <stdlib.h>
 
@@ -22,13 +22,13 @@ struct target_budget {
 	UT_hash_handle hh;
 };
 
-static struct target_budget *target_budget_of(struct verdicts *v, const struct monitor *m)
+/* DNS checks that query the probes' own resolvers share the budget of the host "". */
+static struct target_budget *target_budget_of(struct verdicts *v, const struct monitor *m, int i)
 {
 	char host[MONITOR_HOST_SIZE];
 	struct target_budget *t;
-	int port;
 
-	monitor_destination(m, host, &port);
+	monitor_host(m, i, host);
 	HASH_FIND_STR(v->targets, host, t);
 	if (t)
 		return t;
@@ -36,6 +36,23 @@ static struct target_budget *target_budget_of(struct verdicts *v, const struct m
 	memcpy(t->host, host, sizeof(host));
 	HASH_ADD_STR(v->targets, host, t);
 	return t;
+}
+
+/* Charges N_CHECKS to each host of WD. If one cannot cover them, returns it and charges none. */
+static const struct target_budget *charge_targets(
+	const struct watched_monitor *wd, int64_t n_checks, int64_t now_ms)
+{
+	struct target_budget *each[HOST_LIST_MAX];
+	int n = monitor_count_hosts(&wd->entry->m);
+
+	for (int i = 0; i < n; i++) {
+		each[i] = target_budget_of(wd->v, &wd->entry->m, i);
+		if (!budget_has(&each[i]->budget, BUDGET_OF_TARGET_PER_1000_S, n_checks, now_ms))
+			return each[i];
+	}
+	for (int i = 0; i < n; i++)
+		budget_take(&each[i]->budget, BUDGET_OF_TARGET_PER_1000_S, n_checks, now_ms);
+	return NULL;
 }
 
 static void target_free(struct verdicts *v, struct target_budget *t)
@@ -118,13 +135,11 @@ bool bursts_try_charge(struct watched_monitor *wd, const struct burst_cost *cost
 		log_exhausted_budget(wd, exhausted, "?");
 		return false;
 	}
-	/* DNS checks that query the probes' own resolvers share the budget of the host "". */
-	struct target_budget *target = target_budget_of(wd->v, &wd->entry->m);
-	if (!budget_has(&target->budget, BUDGET_OF_TARGET_PER_1000_S, n_checks, now_ms)) {
+	const struct target_budget *target = charge_targets(wd, n_checks, now_ms);
+	if (target) {
 		log_exhausted_budget(wd, NULL, target->host);
 		return false;
 	}
-	budget_take(&target->budget, BUDGET_OF_TARGET_PER_1000_S, n_checks, now_ms);
 	for (int i = 0; i < wd->n_seated; i++) {
 		struct probe_record *s = participant(wd, cost, i);
 		if (s)
@@ -140,13 +155,10 @@ bool bursts_try_charge_opinion(struct watched_monitor *wd, uint32_t key)
 	struct probe_record *s = verdicts_probe_record(wd->v, key);
 	struct budget *probe_budget = &s->budget[BUDGET_CONFIRMATION];
 	int64_t rate = budget_rate_of_probe(s->scheduled_per_1000_s, BUDGET_CONFIRMATION);
-	struct target_budget *target = target_budget_of(wd->v, &wd->entry->m);
 	int64_t now_ms = clock_now_ms();
 
-	if (!budget_has(probe_budget, rate, 1, now_ms) ||
-		!budget_has(&target->budget, BUDGET_OF_TARGET_PER_1000_S, 1, now_ms))
+	if (!budget_has(probe_budget, rate, 1, now_ms) || charge_targets(wd, 1, now_ms) != NULL)
 		return false;
 	budget_take(probe_budget, rate, 1, now_ms);
-	budget_take(&target->budget, BUDGET_OF_TARGET_PER_1000_S, 1, now_ms);
 	return true;
 }

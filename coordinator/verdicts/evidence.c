@@ -22,10 +22,13 @@
 json_t *evidence_monitor(const struct monitor *m)
 {
 	char id[ID_TEXT_SIZE];
+	json_t *others = m->request->other_hosts.n > 0 ? json_array() : NULL;
 
-	return json_pack("{s:s, s:s, s:s, s:s, s:s?, s:s?}", "id", id_format(&m->id, id), "name",
-		m->name, "type", check_kind_names[m->type], "target", m->target, "service",
-		m->service, "external_id", m->external_id);
+	for (size_t i = 0; i < m->request->other_hosts.n; i++)
+		json_array_append_new(others, json_string(m->request->other_hosts.item[i]));
+	return json_pack("{s:s, s:s, s:s, s:s, s:o*, s:s?, s:s?}", "id", id_format(&m->id, id),
+		"name", m->name, "type", check_kind_names[m->type], "target", m->target,
+		"other_hosts", others, "service", m->service, "external_id", m->external_id);
 }
 
 json_t *evidence_result(const struct watched_monitor *wd, uint32_t key)

@@ -98,6 +98,20 @@ enum probe_fault verdicts_probe_fault(const struct verdicts *v, uint32_t probe_k
 	return s ? s->health.fault : FAULT_NONE;
 }
 
+/* With several hosts, a probe needs the families of all. */
+static enum address_family family_used(const struct result *r)
+{
+	const struct family_finding *each = r->addresses.item;
+	int families = FAMILY_AUTO;
+
+	static_assert((FAMILY_IPV4 | FAMILY_IPV6) == FAMILY_BOTH);
+	for (size_t i = 0; i < r->addresses.n && each[i].host; i++)
+		families |= each[i].family;
+	if (families != FAMILY_AUTO || !r->address)
+		return (enum address_family)families;
+	return strchr(r->address, ':') ? FAMILY_IPV6 : FAMILY_IPV4;
+}
+
 static void record_newest_result(
 	struct watched_monitor *wd, uint32_t key, const struct result *r, const char *text)
 {
@@ -111,9 +125,7 @@ static void record_newest_result(
 	}
 	hosts_record_address(wd, (int)(newest - wd->evidence), r->address);
 	newest->network = quarantine_network_hash(r->address);
-	newest->family = !r->address               ? FAMILY_AUTO
-			 : strchr(r->address, ':') ? FAMILY_IPV6
-						   : FAMILY_IPV4;
+	newest->family = family_used(r);
 	newest->previous_response_us = newest->compact ? newest->measured.response_us : UNSET;
 	newest->measured = measured_from_result(&wd->entry->m, r);
 	wd->v->counts.turning_votes +=

@@ -16,10 +16,10 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/monitor/host_list.h"
 #include "proto/monitor/monitor.h"
 #include "proto/monitor/login_services.h"
 
-#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -68,12 +68,13 @@ static size_t keep_reaching(const struct watched_monitor *wd, struct candidate *
 static bool is_by_name(const struct monitor *m)
 {
 	char host[MONITOR_HOST_SIZE];
-	struct in6_addr address;
-	int port;
 
-	monitor_destination(m, host, &port);
-	return host[0] && inet_pton(AF_INET, host, &address) != 1 &&
-	       inet_pton(AF_INET6, host, &address) != 1;
+	for (int i = 0; i < monitor_count_hosts(m); i++) {
+		monitor_host(m, i, host);
+		if (host[0] && address_family_of(host) == FAMILY_AUTO)
+			return true;
+	}
+	return false;
 }
 
 static const struct assigned *seat_of(const struct assigned *seats, int n, uint32_t key)

@@ -39,6 +39,7 @@
 #define CERT_CHAIN_MAX         8    /* certificates of a chain that a result lists */
 #define PING_SIZE_MIN          16   /* the cookie */
 #define PING_SIZE_MAX          8972 /* an IPv4 packet of 9,000 bytes: a jumbo frame */
+#define HOST_LIST_MAX          8    /* hosts of one monitor, with the first */
 #define SERVER_MAX_BYTES       261  /* a host of 253 bytes, and its port */
 #define ANSWERS_MAX            64
 #define RCODES_MAX             12

@@ -125,7 +125,7 @@ enum reason_class {
 	X(CONTENT_UNSAVED,        "content.unsaved",         DOWN,     "a value that later requests need is missing or cannot be used", "後のリクエストに必要な値がないか、使用できません") \
 	X(CONTENT_VALUE,          "content.value",           WARNING,  "a number in the body crossed its threshold",             "本文の数値がしきい値を超えました") \
 	X(ADDRESSES_TOO_FEW,      "addresses.too_few",       DOWN,     "the name has fewer addresses than expected",             "名前のアドレス数が期待より少なくなっています") \
-	X(ADDRESSES_FAILING,      "addresses.failing",       WARNING,  "some addresses of the name fail",                        "名前の一部のアドレスでチェックが失敗しています") \
+	X(ADDRESSES_FAILING,      "addresses.failing",       WARNING,  "some addresses or hosts fail",                           "一部のアドレスまたはホストでチェックが失敗しています") \
 	X(SLOW_RESPONSE,          "slow.response",           WARNING,  "the response took longer than the threshold",            "応答時間がしきい値を超えました") \
 	X(SLOW_CONNECT,           "slow.connect",           WARNING,  "the connection took longer than the threshold",            "接続時間がしきい値を超えました") \
 	X(SLOW_RTT,               "slow.rtt",                WARNING,  "the round trip took longer than the threshold",          "往復時間がしきい値を超えました") \
@@ -162,7 +162,8 @@ enum reason_class {
 	X(INTERNAL_SELECTOR,      "internal.selector",       INTERNAL, "a selector of the monitor is not valid CSS",             "モニターのセレクターがCSSとして不正です") \
 	X(INTERNAL_ERROR,         "internal.error",          INTERNAL, "the probe had an internal error",                      "プローブ内部でエラーが発生しました") \
 	X(SLOW_UNUSUAL,           "slow.unusual",            WARNING,  "responses take much longer than usual",                  "応答時間が通常より大幅に長くなっています") \
-	X(HTTP_FORBIDDEN_HEADER,  "http.forbidden_header",   WARNING,  "the response has a header that HTTP/2 forbids, so some clients fail", "応答にHTTP/2で禁止されたヘッダーがあり、一部のクライアントでは失敗します")
+	X(HTTP_FORBIDDEN_HEADER,  "http.forbidden_header",   WARNING,  "the response has a header that HTTP/2 forbids, so some clients fail", "応答にHTTP/2で禁止されたヘッダーがあり、一部のクライアントでは失敗します") \
+	X(HTTP_LEFT_HOST,         "http.left_host",          WARNING,  "the host only redirects to another server, so its own page is not checked", "ホストが別のサーバーへリダイレクトするため、このホストのページはチェックされていません")
 // clang-format on
 
 enum reason {

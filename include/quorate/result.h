@@ -120,12 +120,14 @@ struct ping_facts {
 };
 #define PING_NONE ((struct ping_facts){-1, -1, -1, -1, -1, -1, -1, -1, -1})
 
-/* One part of a check: a family with `family: both`, or an address with `addresses: all`. */
+/* One part of a check: a family with `family: both`, an address with `addresses: all`, or a host
+ * with `other_hosts`. */
 struct family_finding {
 	int family;   /* enum address_family */
 	int verdict;  /* enum verdict */
 	int reason;   /* enum reason */
 	char *detail; /* as the result's */
+	char *host;   /* with `other_hosts`; otherwise NULL */
 	char *address;
 	int64_t total_us;
 	int64_t status;
@@ -201,7 +203,7 @@ struct result {
 	struct list response_headers; /* of struct response_header */
 	struct list resolved;         /* of struct resolved_host */
 	struct list families;  /* of struct family_finding: with family "both", IPv4 and IPv6 */
-	struct list addresses; /* of struct family_finding: with addresses "all", each one */
+	struct list addresses; /* of struct family_finding: each address, or each host */
 	int64_t addresses_left_out; /* beyond ADDRESSES_MAX */
 	int64_t loop_lag_us;        /* the probe's own lag when the check ended */
 };

@@ -220,7 +220,7 @@
 		SHORT("objective.", "#1 of downtime in the last $2", "直近@2の停止時間は@1")) \
 	NAMED(BUDGET_SPENT, "%s of downtime in %s; %s", .ja = "@2の停止時間 @1。@3", SHORT("objective.", "#1 of downtime in $2", "@2の停止時間は@1")) \
 	/* Short forms that do not depend on the wording */ \
-	ROW("%s: %s", SHORT("addresses.failing", "$1 fails", "$1で失敗")) \
+	ROW("%s fails (%s", SHORT("addresses.failing", "$1 fails", "$1で失敗")) \
 	ROW("%s", SHORT("program.critical", "$1", "$1")) \
 	ROW("%s", SHORT("program.warning", "$1", "$1")) \
 	ROW("%s", SHORT("quorum.undetermined", "too few probes vote", "投票するプローブが足りません")) \

@@ -111,7 +111,7 @@ static void start(struct check_command *o, struct job *job)
 		engine_run(o->engine, job, 0, done_cb, o);
 		return;
 	}
-	bounds_forbidden_result(&o->conf, &result, job, 0, restriction);
+	bounds_forbidden_result(&o->conf, &o->policy, &result, job, 0);
 	deliver(o, job, &result);
 	schema_clear(&result_schema, &result);
 }

@@ -308,14 +308,16 @@ static void print_families(struct check_command *o, const struct list *families)
 
 static void print_addresses(struct check_command *o, const struct list *addresses)
 {
-	static const char *const headers[] = {"ADDRESS", "VERDICT", ">TIME", "WHAT WAS SEEN", NULL};
+	const struct family_finding *each = addresses->item;
 	char text[TEXT_SIZE];
 	if (addresses->n == 0)
 		return;
+	const char *const headers[] = {
+		each->host != NULL ? "HOST" : "ADDRESS", "VERDICT", ">TIME", "WHAT WAS SEEN", NULL};
 	struct table *t = table_new(headers);
 	for (size_t i = 0; i < addresses->n; i++) {
-		const struct family_finding *f = (const struct family_finding *)addresses->item + i;
-		table_add(t, f->address);
+		const struct family_finding *f = &each[i];
+		table_add(t, f->host != NULL ? f->host : f->address);
 		table_add(t, verdict_names[f->verdict]);
 		table_add(t, time_of_part(text, f));
 		table_add(t, f->detail ? f->detail : reason_text_en((enum reason)f->reason));

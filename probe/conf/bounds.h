@@ -24,8 +24,8 @@ struct programs *bounds_open_programs(const struct probe_conf *conf, struct loop
  * result. Whether the machine can check M is found out by trying. */
 enum restriction bounds_check(
 	const struct probe_conf *conf, const struct policy *policy, const struct monitor *m);
-/* Writes to R the result of a check of JOB that CONF forbids; RESTRICTION (not NONE) says why. */
-void bounds_forbidden_result(const struct probe_conf *conf, struct result *r, const struct job *job,
-	int64_t round, enum restriction restriction);
+/* Writes to R the result of a check of JOB that bounds_check() forbids. */
+void bounds_forbidden_result(const struct probe_conf *conf, const struct policy *policy,
+	struct result *r, const struct job *job, int64_t round);
 
 #endif

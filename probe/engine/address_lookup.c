@@ -63,7 +63,7 @@ static void require_enough_addresses(struct lookup *l, const struct addresses *f
 	if (check->family == FAMILY_BOTH && !(v4 && has_family(found, AF_INET6)))
 		check_end(check, REASON_DNS_NO_ADDRESS, "%.150s has no %s address", l->host,
 			v4 ? "IPv6" : "IPv4");
-	else if (needed != WORKING_ADDRESSES_ALL && found->n < needed)
+	else if (needed != WORKING_ALL && found->n < needed)
 		check_end(check, REASON_ADDRESSES_TOO_FEW,
 			"%.150s has %d address%s, but %lld must work", l->host, found->n,
 			found->n == 1 ? "" : "es", (long long)needed);
@@ -80,7 +80,7 @@ static void require_enough_usable(struct lookup *l, const struct addresses *usab
 	enum reason reason = check_police(check, &way, usable, &permitted, detail);
 	if (reason != REASON_OK)
 		check_end(check, reason, "%s", detail);
-	else if (needed != WORKING_ADDRESSES_ALL && usable->n < needed)
+	else if (needed != WORKING_ALL && usable->n < needed)
 		check_end(check, REASON_INTERNAL_NETWORK,
 			"this probe has a route to %d of the addresses of %.150s, but %lld must "
 			"work",

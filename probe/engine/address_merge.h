@@ -11,6 +11,9 @@
  * Phases, status, hops and pings are those of the address that gives the reason, and with a warning
  * those of the worst working one. While enough addresses work, the thresholds of a failed one do
  * not count: one dead server is not a slow or lossy service, too.
+ *
+ * The same rules merge the hosts of a monitor with request.other_hosts. A host that only redirects
+ * to another server counts as working, but gives the warning.
  */
 #ifndef QUORATE_PROBE_ADDRESS_MERGE_H
 #define QUORATE_PROBE_ADDRESS_MERGE_H
@@ -23,5 +26,7 @@
  * still be cleared. */
 void address_merge(
 	const struct monitor *m, const struct addresses *checked, struct result *const *part);
+/* The same for the hosts of M, in their order. */
+void host_merge(const struct monitor *m, struct result *const *part);
 
 #endif

@@ -38,6 +38,7 @@ struct job {
 	/* Properties of the monitor, computed once instead of in every check. */
 	bool has_secrets;     /* results have to be searched for its credentials */
 	bool is_normal;       /* the target is spelled as http_url_normalize() would spell it */
+	bool is_member;       /* it is one of the `members` of another job */
 	bool may_repeat;      /* the result of monitor_may_repeat_request() */
 	uint32_t check_bytes; /* the result of memory_of_check() */
 	/* The host by which checks per second are counted; NULL before the first check. */
@@ -58,6 +59,9 @@ struct job {
 	/* Owned, and inherited by a new order for the same monitor; see http_fallback.c. NULL: no
 	 * request was repeated. */
 	struct fallback_memory *fallback;
+
+	/* With request.other_hosts: a job for each host, and then NULL; owned. NULL: one host. */
+	struct job **members;
 
 	/* owned; the job fetches a revocation list (revocation.h). NULL */
 	struct download *download;

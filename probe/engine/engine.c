@@ -118,8 +118,8 @@ static void deadline(struct run *run)
 static int64_t late_at_us(const struct check *check)
 {
 	int64_t timeout_us = check->monitor->timeout_ms * 1000, late_us = 0;
-	/* With `addresses: all`, one address that does not respond is no sign of an outage. */
-	if (check->engine->on_late != NULL && check->result.round == 0 &&
+	/* If one of several addresses or hosts does not respond, that is no sign of an outage. */
+	if (check->engine->on_late != NULL && check->result.round == 0 && !check->job->is_member &&
 		check->monitor->request->addresses != ADDRESSES_ALL)
 		late_us = usual_time_late_us(&check->job->usual_time, timeout_us);
 	return late_us > 0 ? check->started_at_us + late_us : NEVER;
@@ -518,6 +518,10 @@ static void admit(struct run *run, int64_t now_us)
 void engine_run(
 	struct engine *engine, struct job *job, int64_t round, engine_done_fn done, void *arg)
 {
+	if (job->members != NULL) {
+		engine_run_hosts(engine, job, round, done, arg);
+		return;
+	}
 	const struct monitor *m = job->monitor;
 	const struct check_type *type = check_type_find((enum check_kind)m->type);
 	bool looks_up = m->request->addresses == ADDRESSES_ALL;
@@ -597,6 +601,7 @@ void engine_free(struct engine *engine)
 			run_free(run);
 		}
 	}
+	engine_hosts_clear(engine);
 	closings_clear(&engine->closings);
 	engine_spare_clear(engine);
 	check_cache_clear(&engine->cache);

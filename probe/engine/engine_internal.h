@@ -95,6 +95,7 @@ struct engine {
 	struct closings closings;
 	struct browsers browsers;
 	struct screenshot *screenshots; /* see screenshots.h */
+	struct host_round *host_rounds; /* the running checks of engine_hosts.c */
 
 	struct list_of_runs runs[N_STATES];       /* every check, by its state */
 	struct spare spare[CHECK_KIND_COUNT + 1]; /* by type, and for address_lookup_type */
@@ -129,6 +130,14 @@ struct run *engine_split_by_address(const struct run *lookup, const struct addre
 void engine_merge_parts(const struct parts *parts);
 /* Ends RUN's reference to its parts. */
 void engine_leave_parts(struct run *run);
+
+/* ---- engine_hosts.c */
+
+/* Like engine_run(), for a JOB with members. */
+void engine_run_hosts(
+	struct engine *engine, struct job *job, int64_t round, engine_done_fn done, void *arg);
+/* Frees the unfinished checks. Their runs must have been freed. */
+void engine_hosts_clear(struct engine *engine);
 
 /* ---- engine.c */
 

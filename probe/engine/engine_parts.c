@@ -92,9 +92,15 @@ static const struct sockaddr *check_pinned_address(const struct check *check)
 	return ((const struct run *)check)->address;
 }
 
-void check_keep_pinned(const struct check *check, struct addresses *found)
+void check_keep_pinned(const struct check *check, const char *first, struct addresses *found)
 {
 	const struct sockaddr *address = check_pinned_address(check);
+	struct sockaddr_storage parsed;
+	char host[URL_HOST_SIZE];
+	if (check->job->is_member && first != NULL) {
+		url_host(first, host);
+		address = net_parse_literal(host, &parsed) ? (struct sockaddr *)&parsed : NULL;
+	}
 	for (int i = 0; address != NULL && i < found->n; i++) {
 		if (net_same_host(address, (const struct sockaddr *)&found->item[i])) {
 			found->item[0] = found->item[i];

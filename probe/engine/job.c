@@ -5,10 +5,13 @@
 
 #include "probe/engine/memory.h"
 #include "probe/engine/packed.h"
+#include "probe/engine/rate_limit.h"
 #include "probe/engine/revocation.h"
+#include "probe/engine/unsupported.h"
 #include "probe/net/net.h"
 #include "proto/base/mem.h"
 #include "proto/base/url_keys.h"
+#include "proto/monitor/host_list.h"
 #include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
@@ -18,6 +21,40 @@ static void note_credential(void *arg, const struct credential_place *at UNUSED)
 {
 	struct job *job = arg;
 	job->has_secrets = true;
+}
+
+/* A host whose monitor is invalid for this probe gets a job that reports so. */
+static struct job *member_new(const struct job *whole, int i)
+{
+	struct problems problems = {};
+	struct monitor one = {};
+	char host[MONITOR_HOST_SIZE], *unsupported = NULL;
+
+	if (monitor_copy_at_host(whole->monitor, i, &one, &problems) != 0) {
+		json_t *wire = monitor_encode(whole->monitor, SCHEMA_WIRE);
+
+		unsupported = unsupported_words(&problems);
+		monitor_clear(&one);
+		ensure(unsupported_read(wire, &one) == 0);
+		json_decref(wire);
+	}
+	struct job *job = job_new(&one, whole->assignment);
+
+	monitor_host(whole->monitor, i, host);
+	job->destination = place_of_host(host);
+	job->unsupported = unsupported;
+	job->is_member = true;
+	return job;
+}
+
+/* This needs the whole monitor, so it cannot wait until job_rest() has stripped it. */
+static void add_members(struct job *job)
+{
+	int n = monitor_count_hosts(job->monitor);
+
+	job->members = mem_array((size_t)n + 1, sizeof(*job->members));
+	for (int i = 0; i < n; i++)
+		job->members[i] = member_new(job, i);
 }
 
 struct job *job_new(struct monitor *take, int64_t assignment)
@@ -35,11 +72,16 @@ struct job *job_new(struct monitor *take, int64_t assignment)
 		job->monitor->target && url_keys_find(job->monitor->target, &(struct url_key){0});
 	if (check_traits(job->monitor->type)->target == TARGET_HOST && job->monitor->target != NULL)
 		job->literal = net_literal_new(job->monitor->target);
+	if (monitor_has_other_hosts(job->monitor))
+		add_members(job);
 	return job;
 }
 
 static void job_free(struct job *job)
 {
+	for (int i = 0; job->members != NULL && job->members[i] != NULL; i++)
+		job_drop(job->members[i]);
+	free(job->members);
 	monitor_clear(job->monitor);
 	free(job->monitor);
 	free(job->packed);
@@ -64,6 +106,8 @@ void job_inherit(struct job *to, struct job *from)
 	to->needs_http2 = from->needs_http2;
 	to->fallback = from->fallback;
 	from->fallback = NULL;
+	for (int i = 0; to->members && from->members && to->members[i] && from->members[i]; i++)
+		job_inherit(to->members[i], from->members[i]);
 }
 
 /* ---- packing idle jobs */
@@ -145,6 +189,8 @@ void job_rest(struct job *job)
 {
 	struct flat_monitor flat;
 	ensure(!job->rests && job->packed == NULL);
+	for (int i = 0; job->members != NULL && job->members[i] != NULL; i++)
+		job_rest(job->members[i]);
 	flatten(job->monitor, &flat);
 	job->packed = packed_new(&flat, default_monitor(), sizeof(flat));
 	job->rests = true;

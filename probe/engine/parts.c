@@ -5,6 +5,8 @@
 #include "quorate/minmax.h"
 #include "quorate/monitor.h"
 
+#include <string.h>
+
 static int worst_severity(const struct result *r)
 {
 	int worst = SEVERITY_NONE;
@@ -51,9 +53,12 @@ void part_add_severities(struct result *out, const struct result *other)
 			out->severity[i] = other->severity[i];
 }
 
+/* Of certificates that end together, each check has to report the same one. */
 static bool ends_first(const struct certificate *a, const struct certificate *b)
 {
 	int64_t of_a = certificate_ends_wall_ms(a), of_b = certificate_ends_wall_ms(b);
+	if (of_a == of_b && a->names != NULL && b->names != NULL)
+		return strcmp(a->names, b->names) < 0;
 	return of_a != UNSET && (of_b == UNSET || of_a < of_b);
 }
 

@@ -9,7 +9,11 @@
 /* Whether CHECK has to reach the target at one address, and HOST is the target's host. If so, FOUND
  * receives it. */
 bool check_pinned(const struct check *check, const char *host, struct addresses *found);
-/* FOUND has the addresses of a redirect's host. If they include that one, removes the rest. */
-void check_keep_pinned(const struct check *check, struct addresses *found);
+/*
+ * FOUND has the addresses of a redirect's host. If they include that one, removes the rest. For a
+ * host of request.other_hosts, the same applies to FIRST, the "address:port" of the check's first
+ * request, which may be NULL.
+ */
+void check_keep_pinned(const struct check *check, const char *first, struct addresses *found);
 
 #endif

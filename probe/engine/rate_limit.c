@@ -66,17 +66,22 @@ static void sweep(struct host_limits *host_limits, int64_t now_us)
 	new_epoch(host_limits);
 }
 
+struct place *place_of_host(const char *name)
+{
+	char host[MONITOR_HOST_SIZE];
+	host_canonical(name, strlen(name), host);
+	struct place *place = mem_alloc(sizeof(*place) + strlen(host) + 1);
+	memcpy(place->host, host, strlen(host) + 1);
+	return place;
+}
+
 struct place *place_new(const struct monitor *m)
 {
 	char host[MONITOR_HOST_SIZE];
 	int port;
 	monitor_named_host(m, host, &port);
 	/* A dns check without a server of its own counts by the name that it asks for. */
-	const char *name = *host != '\0' ? host : m->target;
-	host_canonical(name, strlen(name), host);
-	struct place *place = mem_alloc(sizeof(*place) + strlen(host) + 1);
-	memcpy(place->host, host, strlen(host) + 1);
-	return place;
+	return place_of_host(*host != '\0' ? host : m->target);
 }
 
 static struct destination *look_up(

@@ -53,8 +53,9 @@ struct place {
 	uint64_t epoch;
 	char host[];
 };
-/* The caller frees it with free(). */
+/* The caller frees these with free(). */
 struct place *place_new(const struct monitor *m);
+struct place *place_of_host(const char *name);
 /* The buckets of PLACE, which are valid until the next call. */
 struct buckets *host_limits_find(
 	struct host_limits *host_limits, struct place *place, int64_t now_us);

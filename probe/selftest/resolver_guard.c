@@ -79,10 +79,12 @@ static bool is_recovering(const struct resolver_guard *g, const struct monitor *
 static void release_cb(void *arg, struct job *job, struct result *take, int64_t ended_at_ms)
 {
 	struct resolver_guard *g = arg;
-	const char *fault = g->tested && !g->flushing
-				    ? resolver_guard_fault(&g->last, take, job->monitor->timeout_ms)
-				    : UNTESTED;
-	if (fault == NULL && is_recovering(g, job->monitor, take, ended_at_ms))
+	const struct result lookup = {.reason = (int)self_test_failed_lookup(job->monitor, take),
+		.duration_ms = take->duration_ms};
+	const char *fault = g->tested && !g->flushing ? resolver_guard_fault(&g->last, &lookup,
+								job->monitor->timeout_ms)
+						      : UNTESTED;
+	if (fault == NULL && is_recovering(g, job->monitor, &lookup, ended_at_ms))
 		fault = RECOVERING;
 	g->judged(g->arg, job, take, ended_at_ms, fault);
 }

@@ -10,15 +10,10 @@ const char *const self_part_names[] = {"IPv4", "IPv6", "resolver"};
 
 /* ---- one anchor */
 
-static bool has_dns_reason(const struct result *r)
-{
-	return strncmp(reason_code((enum reason)r->reason), "dns.", 4) == 0;
-}
-
 /* Whether the look-up failed for a reason other than the name itself. */
-static bool is_resolver_failure(const struct result *r)
+static bool is_resolver_failure(int reason, const char *address)
 {
-	switch (r->reason) {
+	switch (reason) {
 	case REASON_DNS_TIMEOUT:
 	case REASON_DNS_SERVFAIL:
 	case REASON_DNS_REFUSED:
@@ -26,7 +21,7 @@ static bool is_resolver_failure(const struct result *r)
 	case REASON_DNS_BAD_RESPONSE:
 		return true;
 	default: /* the name server could not be asked */
-		return r->reason == REASON_INTERNAL_NETWORK && r->address == NULL;
+		return reason == REASON_INTERNAL_NETWORK && address == NULL;
 	}
 }
 
@@ -34,7 +29,7 @@ enum seen self_test_classify(const struct result *r, bool is_name)
 {
 	if (r->verdict == VERDICT_UP || r->verdict == VERDICT_WARNING)
 		return SEEN_ANSWER;
-	if (is_name && is_resolver_failure(r))
+	if (is_name && is_resolver_failure(r->reason, r->address))
 		return SEEN_NO_NAME;
 	if (r->verdict == VERDICT_DOWN || r->reason == REASON_INTERNAL_NETWORK)
 		return SEEN_SILENCE;
@@ -219,17 +214,18 @@ static int failed_part_of_families(
 	return spoilt;
 }
 
-/* The same for a result of every address. Each address affects the vote, so all have to be
+/* The same for a result of several addresses or hosts. Each affects the vote, so all have to be
  * trusted. */
 static int failed_part_of_addresses(
 	const struct self_test_state *s, const struct result *r, int64_t began_at_ms)
 {
 	const struct family_finding *each = r->addresses.item;
-	for (size_t i = 0; i < r->addresses.n; i++) {
-		int part = part_of(NULL, each[i].family);
-		if (part != -1 && !is_trusted(s, part, began_at_ms))
-			return part;
-	}
+	for (size_t i = 0; i < r->addresses.n; i++)
+		for (int part = SELF_TEST_IPV4; part <= SELF_TEST_IPV6; part++)
+			if ((each[i].family == FAMILY_BOTH ||
+				    part_of(NULL, each[i].family) == part) &&
+				!is_trusted(s, part, began_at_ms))
+				return part;
 	return -1;
 }
 
@@ -258,16 +254,38 @@ static int failed_part_of_any_family(const struct self_test_state *s, int64_t be
 	return !v6 && (!v4 || only_v6) ? SELF_TEST_IPV6 : -1;
 }
 
-/* Whether R concerns this machine's resolver, and not a name server that the monitor itself
- * names. */
-static bool concerns_own_resolver(const struct monitor *m, const struct result *r)
+/* Whether REASON concerns this machine's resolver, and not a name server that M itself names. */
+static bool is_of_own_resolver(const struct monitor *m, int reason, const char *address)
 {
-	return has_dns_reason(r) && !(m->request->server && r->address);
+	return strncmp(reason_code((enum reason)reason), "dns.", 4) == 0 &&
+	       !(m->request->server && address);
+}
+
+/* The reason of a failed lookup in R, also of one host among several; REASON_OK: none. With
+ * ONLY_FAULTS, a name that does not exist is no such failure. */
+static enum reason find_lookup(const struct monitor *m, const struct result *r, bool only_faults)
+{
+	const struct family_finding whole = {.reason = r->reason, .address = r->address};
+	const struct family_finding *each = r->addresses.item;
+	bool has_hosts = r->addresses.n > 0 && each->host != NULL;
+
+	for (size_t i = 0; i < (has_hosts ? r->addresses.n : 1); i++) {
+		const struct family_finding *f = has_hosts ? &each[i] : &whole;
+		if (is_of_own_resolver(m, f->reason, f->address) &&
+			(!only_faults || is_resolver_failure(f->reason, f->address)))
+			return (enum reason)f->reason;
+	}
+	return REASON_OK;
+}
+
+enum reason self_test_failed_lookup(const struct monitor *m, const struct result *r)
+{
+	return r->verdict != VERDICT_NONE ? find_lookup(m, r, true) : REASON_OK;
 }
 
 bool self_test_suspects_resolver(const struct monitor *m, const struct result *r)
 {
-	return r->verdict != VERDICT_NONE && concerns_own_resolver(m, r) && is_resolver_failure(r);
+	return self_test_failed_lookup(m, r) != REASON_OK;
 }
 
 int self_test_invalidating_part(const struct self_test_state *s, const struct monitor *m,
@@ -275,7 +293,8 @@ int self_test_invalidating_part(const struct self_test_state *s, const struct mo
 {
 	if (r->verdict == VERDICT_NONE)
 		return -1;
-	if (concerns_own_resolver(m, r) && !is_trusted(s, SELF_TEST_RESOLVER, began_at_ms))
+	if (!is_trusted(s, SELF_TEST_RESOLVER, began_at_ms) &&
+		find_lookup(m, r, false) != REASON_OK)
 		return SELF_TEST_RESOLVER;
 	if (r->addresses.n)
 		return failed_part_of_addresses(s, r, began_at_ms);

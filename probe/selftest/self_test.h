@@ -71,6 +71,8 @@ enum self_test self_test_worst(const struct self_test_state *s);
 /* Whether R, the result of a check of M, is a vote that a fault of this probe's resolver could
  * explain. */
 bool self_test_suspects_resolver(const struct monitor *m, const struct result *r);
+/* The reason of that lookup, which may be of one host among several; REASON_OK: there is none. */
+enum reason self_test_failed_lookup(const struct monitor *m, const struct result *r);
 /* Returns the failed part that invalidates R as a vote, or -1 if R counts. R is the result of a
  * check of M that began at BEGAN_AT_MS. */
 int self_test_invalidating_part(const struct self_test_state *s, const struct monitor *m,

@@ -5,27 +5,36 @@
 
 const char *const address_choice_names[] = {"any", "all", NULL};
 
-/* ---- expect.working_addresses: a number, or "all" */
+/* ---- expect.working_addresses and expect.working_hosts: a number, or "all" */
 
-static int working_decode(const json_t *in, void *out, const char **why)
+static int working_decode(const json_t *in, int64_t *working, int max)
 {
-	int64_t *working = out;
-
-	*why = "a number of addresses from 1 to 16, or all";
 	if (json_is_string(in) && strcmp(json_string_value(in), "all") == 0)
-		*working = WORKING_ADDRESSES_ALL;
-	else if (json_integer_value(in) >= 1 && json_integer_value(in) <= ADDRESSES_MAX)
+		*working = WORKING_ALL;
+	else if (json_integer_value(in) >= 1 && json_integer_value(in) <= max)
 		*working = json_integer_value(in);
 	else
 		return -1;
 	return 0;
 }
 
+static int working_addresses_decode(const json_t *in, void *out, const char **why)
+{
+	*why = "a number of addresses from 1 to 16, or all";
+	return working_decode(in, out, ADDRESSES_MAX);
+}
+
+static int working_hosts_decode(const json_t *in, void *out, const char **why)
+{
+	*why = "a number of hosts from 1 to 8, or all";
+	return working_decode(in, out, HOST_LIST_MAX);
+}
+
 static json_t *working_encode(const void *in)
 {
 	int64_t working = *(const int64_t *)in;
 
-	if (working == WORKING_ADDRESSES_ALL)
+	if (working == WORKING_ALL)
 		return json_string("all");
 	return working < 1 ? NULL : json_integer(working);
 }
@@ -36,21 +45,25 @@ static void working_unset(void *out)
 }
 
 const struct field_custom working_addresses_custom = {
-	.decode = working_decode,
+	.decode = working_addresses_decode,
 	.encode = working_encode,
 	.unset = working_unset,
 	.json_schema = "{\"oneOf\": [{\"type\": \"integer\", \"minimum\": 1, \"maximum\": 16}, "
 		       "{\"enum\": [\"all\"]}]}",
 };
 
+const struct field_custom working_hosts_custom = {
+	.decode = working_hosts_decode,
+	.encode = working_encode,
+	.unset = working_unset,
+	.json_schema = "{\"oneOf\": [{\"type\": \"integer\", \"minimum\": 1, \"maximum\": 8}, "
+		       "{\"enum\": [\"all\"]}]}",
+};
+
 /* ---- rules */
 
-/* The option of M that decides by itself where the check connects, or that it must not; NULL: there
- * is none. */
-static const char *conflicting_option(const struct monitor *m)
+const char *addresses_conflict(const struct monitor *m)
 {
-	if (m->request->connect_to != NULL)
-		return "request.connect_to";
 	if (m->request->proxy != NULL)
 		return "request.proxy";
 	return m->type == CHECK_TCP && m->expect->port == PORT_CLOSED ? "expect.port: closed"
@@ -59,7 +72,8 @@ static const char *conflicting_option(const struct monitor *m)
 
 void addresses_check(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const char *conflict = conflicting_option(m);
+	const char *conflict =
+		m->request->connect_to ? "request.connect_to" : addresses_conflict(m);
 	char host[MONITOR_HOST_SIZE];
 	int port;
 

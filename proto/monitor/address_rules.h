@@ -8,7 +8,9 @@
 /* The types that have request.addresses and expect.working_addresses. */
 #define OF_EVERY_ADDRESS (OF_PING | OF_TCP | OF_TLS | OF_HTTP | OF_GRPC | OF_WEBSOCKET)
 
-extern const struct field_custom working_addresses_custom; /* int64_t */
+extern const struct field_custom working_addresses_custom, working_hosts_custom; /* int64_t */
+/* The option of M with which a check reaches no server by itself; NULL: there is none. */
+const char *addresses_conflict(const struct monitor *m);
 /* A part of monitor_check(). */
 void addresses_check(const struct monitor *m, const char *path, struct problems *problems);
 

@@ -5,6 +5,7 @@
  * and without SCHEMA_WIRE.
  */
 #include "proto/base/mem.h"
+#include "proto/monitor/host_list.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
 #include "proto/monitor/target_defaults.h"
@@ -149,6 +150,8 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 			journey_check_slots(out, path, problems);
 			url_secrets_derive(out, path, problems);
 		}
+		if (people && problems->total == total)
+			host_list_check_input(out, path, problems);
 	}
 	if (people)
 		out->expect->certificate_days_stated =

@@ -7,6 +7,7 @@
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/address_rules.h"
+#include "proto/monitor/host_list.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
 #include "proto/monitor/same_rules.h"
@@ -382,6 +383,7 @@ static const struct {
 	{OF_JOURNEY, journey_check},
 	{OF_BROWSER, browser_check},
 	{OF_EVERY_ADDRESS, addresses_check},
+	{OF_HOST_LIST, host_list_check},
 	{OF_SAME, same_check},
 };
 

@@ -3,6 +3,7 @@
 
 #include "proto/base/url.h"
 #include "proto/monitor/domain.h"
+#include "proto/monitor/host_list.h"
 #include "proto/monitor/login_services.h"
 #include "proto/monitor/monitor_internal.h"
 #include "quorate/duration.h"
@@ -219,9 +220,12 @@ void monitor_warn_of_new(const struct monitor *m, const char *path, struct probl
 
 void monitor_warn_of_check(const struct monitor *m, const char *path, struct problems *warnings)
 {
+	struct one_host room;
+
 	if (m->target == NULL)
 		return;
-	warn_of_family(m, path, warnings);
+	for (int i = 0; i < monitor_count_hosts(m); i++)
+		warn_of_family(monitor_at_host(m, i, &room), path, warnings);
 	if (check_traits(m->type)->target == TARGET_URL)
 		warn_of_url(m, path, warnings);
 	if (m->quorum.second_opinion == SECOND_OPINION_ON)

@@ -2,7 +2,7 @@
 #include "proto/monitor/redirects.h"
 
 #include "proto/base/url.h"
-#include "proto/monitor/monitor.h"
+#include "proto/monitor/host_list.h"
 
 #include <string.h>
 
@@ -38,12 +38,15 @@ int redirects_connect_port(const struct monitor *m, const char *url)
 	return is_upgrade && chosen == HTTP_PORT ? HTTPS_PORT : 0;
 }
 
-bool redirects_left_address(const struct monitor *m, const char *first_address,
-	const char *last_url, const char *last_address)
+bool redirects_left_address(
+	const struct monitor *m, struct redirect_end first, struct redirect_end last)
 {
-	if (m->request->connect_to == NULL && m->request->addresses != ADDRESSES_ALL)
+	if (!first.url || !first.address || !last.url || !last.address ||
+		have_same_host(first.address, last.address))
 		return false;
-	return first_address != NULL && last_url != NULL && last_address != NULL &&
-	       !have_same_host(first_address, last_address) &&
-	       redirects_connect_port(m, last_url) == 0;
+	if (m->request->connect_to != NULL)
+		return redirects_connect_port(m, last.url) == 0;
+	/* The name of a listed host may have other addresses at its next lookup. */
+	return m->request->addresses == ADDRESSES_ALL ||
+	       (monitor_has_other_hosts(m) && !have_same_host(first.url, last.url));
 }

@@ -11,11 +11,13 @@
  * also applies to https://HOST, with port 443. Any other origin may be served elsewhere.
  */
 int redirects_connect_port(const struct monitor *m, const char *url);
-/*
- * Whether a check of M has left the address that connect_to or `addresses: all` chose. It began at
- * FIRST_ADDRESS, and requested LAST_URL at LAST_ADDRESS. Both may have a port, and may be NULL.
- */
-bool redirects_left_address(const struct monitor *m, const char *first_address,
-	const char *last_url, const char *last_address);
+
+/* The first or last request of a check. The address may have a port. Both members may be NULL. */
+struct redirect_end {
+	const char *url, *address;
+};
+/* Whether a check of M has left the address that connect_to, `addresses` or other_hosts chose. */
+bool redirects_left_address(
+	const struct monitor *m, struct redirect_end first, struct redirect_end last);
 
 #endif

@@ -408,6 +408,8 @@ void monitor_hosts_to_ascii(struct monitor *m)
 		host_to_ascii(&hops[i].location);
 	for (size_t i = 0; i < m->request->credential_hosts.n; i++)
 		host_to_ascii(&m->request->credential_hosts.item[i]);
+	for (size_t i = 0; i < m->request->other_hosts.n; i++)
+		host_to_ascii(&m->request->other_hosts.item[i]);
 	for (size_t i = 0; i < m->expect->foreign_hosts.n; i++)
 		host_to_ascii(&m->expect->foreign_hosts.item[i]);
 }

@@ -12,7 +12,7 @@ from matrix_lab import GREETING, PATIENT_S, Json, World, bracketed
 
 LAG_TICK_S = 0.05  # the probe samples its delay at this interval
 BRIEF_S = 10  # the timeout of a check that must time out; it leaves the lookup enough time on a busy machine
-WORKS = ("ok", "http.forbidden_header")  # the reasons of a site that works
+WORKS = ("ok", "http.forbidden_header", "addresses.failing")  # the reasons of a site that works
 
 
 class Other(NamedTuple):
@@ -134,6 +134,11 @@ def curl(matrix: Matrix, row: Row) -> tuple[bool, str]:
     done = matrix.world.execute(["curl", "--silent", "--show-error", "--fail", "--globoff", "--location", "--max-redirs", "20", "--compressed",
                                  "--cookie", "", "--max-time", str(row.timeout_s), "--proxy", matrix.proxy_url(row) if row.proxy else "", row.url()])
     return done.returncode == 0 and GREETING in done.stdout, done.stderr
+
+
+def curl_at_each_host(matrix: Matrix, row: Row) -> tuple[bool, str]:
+    found = [curl(matrix, row._replace(host=host)) for host in (row.host, *row.request["other_hosts"])]
+    return sum(works for works, _ in found) >= row.expect.get("working_hosts", 1), "".join(message for _, message in found)
 
 
 def s_client(matrix: Matrix, row: Row) -> tuple[bool, str]:

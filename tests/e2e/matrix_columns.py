@@ -16,9 +16,11 @@ class Trait(enum.Flag):
     PAGE = enum.auto()  # requests the row's path, and follows redirects
     BODY = enum.auto()  # searches that page for a string
     PROXY = enum.auto()  # accepts request.proxy
+    OTHERS = enum.auto()  # accepts request.other_hosts
 
 
 NAME, CONTACT, TLS, HTTP, PAGE, BODY, PROXY = Trait.NAME, Trait.CONTACT, Trait.TLS, Trait.HTTP, Trait.PAGE, Trait.BODY, Trait.PROXY
+OTHERS = Trait.OTHERS
 HOST = NAME | CONTACT
 WEB = HOST | HTTP
 
@@ -59,25 +61,25 @@ OF_PAGE: Mapping[Option, Json] = {SEARCH: TEXT}
 OF_TCP = {SEARCH: {"request": {"dialogue": [{"expect": GREETING}]}}}
 OF_WEBSOCKET = {SEARCH: {"expect": {"body_contains": "welcome"}}}
 COLUMNS = {
-    "ping": Column("ping", "{host}", HOST, options={BRIEF: {"request": {"packets": 2, "packet_interval": "20ms"}}}),
-    "tcp": Column("tcp", "{host}:7", HOST, options=OF_TCP),
-    "tcp+tls": Column("tcp", "{host}:465", HOST | TLS, {"tls": True}, OF_TCP),
-    "tls": Column("tls", "{host}", HOST | TLS),
-    "http": Column("http", "http://{host}{path}", WEB | PAGE | BODY | PROXY, options=OF_PAGE),
-    "https": Column("http", "https://{host}{path}", WEB | TLS | PAGE | BODY | PROXY, options=OF_PAGE),
+    "ping": Column("ping", "{host}", HOST | OTHERS, options={BRIEF: {"request": {"packets": 2, "packet_interval": "20ms"}}}),
+    "tcp": Column("tcp", "{host}:7", HOST | OTHERS, options=OF_TCP),
+    "tcp+tls": Column("tcp", "{host}:465", HOST | OTHERS | TLS, {"tls": True}, OF_TCP),
+    "tls": Column("tls", "{host}", HOST | OTHERS | TLS),
+    "http": Column("http", "http://{host}{path}", WEB | OTHERS | PAGE | BODY | PROXY, options=OF_PAGE),
+    "https": Column("http", "https://{host}{path}", WEB | OTHERS | TLS | PAGE | BODY | PROXY, options=OF_PAGE),
     "redirect": Column("redirect", "https://{host}{path}", WEB | TLS | PAGE | PROXY, options={FOLLOW: {"expect": {"max_hops": 20}}}),
     "journey": Column("journey", "https://{host}{path}", WEB | TLS | PAGE | BODY | PROXY, options={SEARCH: TEXT}),
-    "ws": Column("websocket", "ws://{host}/socket", WEB | PROXY, options=OF_WEBSOCKET),
-    "wss": Column("websocket", "wss://{host}/socket", WEB | TLS | PROXY, options=OF_WEBSOCKET),
-    "grpc": Column("grpc", "{host}:50051", WEB | PROXY),
-    "grpc+tls": Column("grpc", "{host}:443", WEB | TLS | PROXY, {"tls": True}),
+    "ws": Column("websocket", "ws://{host}/socket", WEB | OTHERS | PROXY, options=OF_WEBSOCKET),
+    "wss": Column("websocket", "wss://{host}/socket", WEB | OTHERS | TLS | PROXY, options=OF_WEBSOCKET),
+    "grpc": Column("grpc", "{host}:50051", WEB | OTHERS | PROXY),
+    "grpc+tls": Column("grpc", "{host}:443", WEB | OTHERS | TLS | PROXY, {"tls": True}),
     "lookup": Column("dns", "{host}", NAME),
-    "dns": Column("dns", f"www.{ZONE}", HOST, {"server": "{host}"}),
-    "dns+tcp": Column("dns", f"www.{ZONE}", HOST, {"server": "{host}", "transport": "tcp"}),
-    "dns+tls": Column("dns", f"www.{ZONE}", HOST | TLS, {"server": "{host}", "transport": "tls"}),
-    "dns+https": Column("dns", f"www.{ZONE}", WEB | TLS, {"server": "https://{host}/dns-query"}),
-    "udp": Column("udp", "{host}:7", HOST, options={SEARCH: {"request": {"send": "hello"}, **TEXT}}),
-    "ntp": Column("ntp", "{host}", HOST),
+    "dns": Column("dns", f"www.{ZONE}", HOST | OTHERS, {"server": "{host}"}),
+    "dns+tcp": Column("dns", f"www.{ZONE}", HOST | OTHERS, {"server": "{host}", "transport": "tcp"}),
+    "dns+tls": Column("dns", f"www.{ZONE}", HOST | OTHERS | TLS, {"server": "{host}", "transport": "tls"}),
+    "dns+https": Column("dns", f"www.{ZONE}", WEB | OTHERS | TLS, {"server": "https://{host}/dns-query"}),
+    "udp": Column("udp", "{host}:7", HOST | OTHERS, options={SEARCH: {"request": {"send": "hello"}, **TEXT}}),
+    "ntp": Column("ntp", "{host}", HOST | OTHERS),
     "rdap": Column("registration", DOMAIN, WEB | TLS, {"directory": "https://{host}/rdap.json"}),
     "program": Column("program", "tcp", HOST, {"host": "{host}"}),
     "browser": Column("browser", "https://{host}{path}", WEB | TLS | PAGE | BODY, options={FOLLOW: {"request": {"hosts": ["*"]}}, SEARCH: TEXT}),

@@ -15,8 +15,8 @@ from typing import Any
 import matrix_dns as dns
 import pki
 from lab import read, write
-from matrix import BRIEF_S, Other, Row, chromium, curl, dig, fping, s_client
-from matrix_columns import BODY, COLUMNS, CONTACT, FOLLOW, HTTP, NAME, PAGE, PROXY, SEARCH, TLS, Column, Option
+from matrix import BRIEF_S, Other, Row, chromium, curl, curl_at_each_host, dig, fping, s_client
+from matrix_columns import BODY, COLUMNS, CONTACT, FOLLOW, HTTP, NAME, OTHERS, PAGE, PROXY, SEARCH, TLS, Column, Option
 from matrix_dns import Fault
 from matrix_lab import (ALIVE, ALIVE6, FORBIDDEN, GREETING, NO_ROUTE, NO_ROUTE6, PROHIBITED, REFUSED, REFUSED6, SILENT, SILENT6, SILENT6_MANY,
                         SILENT_MANY, UNREACHABLE, UNREACHABLE6, ZONE, World)
@@ -104,6 +104,26 @@ def addresses(w: World) -> Iterator[Row]:
     yield row("the only address is unreachable", "unreachable", UNREACHABLE, reference=fping, reason="l3.host_unreachable", timeout_s=BRIEF_S,
              others={"program": Other("program.critical")})
     yield row("IPv6 has no route, and IPv4 is refused", "half", NO_ROUTE6, REFUSED, reason="tcp.refused", others=ALL_REFUSED)
+
+
+def several_hosts(w: World) -> Iterator[Row]:
+    def row(condition: str, first: str, *others: str, needed: int = 1, **more: Any) -> Row:
+        return Row(f"several hosts: {condition}", OTHERS | more.pop("traits", OTHERS), first, curl_at_each_host, request={"other_hosts": list(others)},
+                   expect={"working_hosts": needed}, **more)
+
+    second, dead, dead_too = w.name("second", ALIVE6), w.name("dead", UNREACHABLE), w.name("dead-too", UNREACHABLE6)
+    w.records.append('nameless TXT "no address"')
+    nameless, fails = f"nameless.{ZONE}", "addresses.failing"
+    yield row("all work", w.host, second, needed=2, about=SEARCH, evidence="2 of 2 hosts work")
+    yield row("they are addresses of both families", ALIVE, ALIVE6, needed=2, evidence="2 of 2 hosts work")
+    yield row("the first is unreachable", dead, w.host, reason=fails, evidence=f"{dead} fails", timeout_s=BRIEF_S)
+    yield row("the last is silent", w.host, second, SILENT, needed=2, reason=fails, evidence=f"{SILENT} fails", timeout_s=BRIEF_S)
+    yield row("one has no address", w.host, nameless, reason=fails, evidence=f"{nameless} fails")
+    yield row("one has the certificate of another name", w.host, w.site("other-name", certificate=w.certificate(["other.example"])), traits=TLS,
+              reason=fails, evidence="tls.wrong_name")
+    yield row("too few work", w.host, nameless, dead_too, needed=2, reason="dns.no_address", evidence=f"as does {dead_too}; 1 of 3 hosts work, 2 must",
+              timeout_s=BRIEF_S)
+    yield row("one is forbidden", w.host, w.name("fenced", FORBIDDEN), reason="internal.policy", why=POLICY)
 
 
 def names(w: World) -> Iterator[Row]:
@@ -416,6 +436,6 @@ def all_rows(world: World) -> list[Row]:
     def about(option: Option, rows: Iterator[Row]) -> list[Row]:
         return [row._replace(about=row.about | option) for row in rows]
 
-    return [*paths(world), *addresses(world), *names(world), *handshakes(world), *certificates(world),
+    return [*paths(world), *addresses(world), *several_hosts(world), *names(world), *handshakes(world), *certificates(world),
             *about(FOLLOW | SEARCH, redirects(world)), *about(FOLLOW | SEARCH, strict_transport(world)),
             *about(SEARCH, responses(world)), *proxies(world)]

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from matrix_columns import CONTACT, PAGE, TLS, Column
-from matrix_lab import ALIVE, ALIVE_TOO, GREETING, SILENT, ZONE, Json
+from matrix_lab import ALIVE, ALIVE_TOO, GREETING, SILENT, UNREACHABLE, ZONE, Json
 from options import FAILS, TIMES_OUT, Outcome, Row
 from options_lab import OTHER_NAME, WORD, WRONG_CLOCK
 
@@ -42,6 +42,8 @@ CONNECTIONS = [
     Row("request.source", ALIVE_TOO, FAILS, "ok", "sourced", traits=CONTACT),
     Row("request.addresses", "all", "ok", "addresses.failing", "half"),
     Row("expect.working_addresses", "all", "addresses.failing", FAILS, "half", given={"request.addresses": "all"}),
+    Row("request.other_hosts", [UNREACHABLE], "ok", "addresses.failing", traits=CONTACT),
+    Row("expect.working_hosts", "all", "addresses.failing", FAILS, given={"request.other_hosts": [UNREACHABLE]}, traits=CONTACT),
     Row("request.proxy", "squid", FAILS, "ok", "proxied"),
     Row("request.connect_to", lambda column: f"{SHOP}:{port_of(column)}", "tcp.refused", "ok", "closed"),
     Row("expect.port", "closed", "tcp.refused", "ok", "closed", given={"request.dialogue": None}, only=PLAIN_TCP),

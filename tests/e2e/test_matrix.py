@@ -5,14 +5,14 @@ import re
 
 from lab import ROOT, check, equal, read, wait_for
 from matrix import Matrix
-from matrix_columns import COLUMNS, NAME, PAGE, PROXY, TLS
+from matrix_columns import COLUMNS, NAME, OTHERS, PAGE, PROXY, TLS
 from matrix_lab import ALIVE, GREETING, NEEDS, SILENT, SILENT6, World, in_parallel, require_none
 from matrix_rows import AAAA_FIRST, SIGN_ON, all_rows
 from needs import needs
 from peers import Nginx, Receiver, server
 
 # A type that accepts the option needs a column with the trait, or it would miss the rows for that trait.
-TRAIT_OF_OPTION = {"request.verify": TLS, "request.proxy": PROXY, "expect.allow_downgrade": PAGE}
+TRAIT_OF_OPTION = {"request.verify": TLS, "request.proxy": PROXY, "request.other_hosts": OTHERS, "expect.allow_downgrade": PAGE}
 
 
 def types_with(trait):

@@ -34,8 +34,17 @@ def target(t: Turn) -> Json:
     return t.one(*others)
 
 
+def with_other_hosts(t: Turn, fields: Json) -> Json:
+    """Sometimes the list repeats the first host, or does not fit the other options, which is refused."""
+    if not t.chance(0.15) or not fields.keys() & {"http", "ping", "ntp", "tcp", "tls", "grpc", "websocket"}:
+        return fields
+    others = t.few([f"site{n}.shop.test" for n in range(SITES)], 2)
+    return {**fields, "request": {**fields.get("request", {}), "other_hosts": others},
+            "expect": {**fields.get("expect", {}), **t.some(0.5, working_hosts=t.one(2, "all"))}}
+
+
 def check(t: Turn) -> Json:
-    fields = target(t)
+    fields = with_other_hosts(t, target(t))
     fields["interval"] = t.duration(60, 60, 120, 300)
     fields["alert"] = {**fields.get("alert", {}),
                        **t.some(0.12, after=t.duration(60), recovered_after=t.duration(60), flapping={"changes": 3, "window": t.duration(1200)})}

@@ -19,6 +19,7 @@
 #include "proto/monitor/credential_hosts.h"
 #include "proto/monitor/address_rules.h"
 #include "proto/monitor/domain.h"
+#include "proto/monitor/host_list.h"
 #include "proto/monitor/monitor_internal.h"
 #include "proto/seen.h"
 #include "tests/unit/size.h"
@@ -92,7 +93,9 @@ static void fill_custom(const struct field *f, void *out)
 	} else if (f->custom == &follow_custom) {
 		*(int64_t *)out = luck_between(0, HOPS_MAX);
 	} else if (f->custom == &working_addresses_custom) {
-		*(int64_t *)out = luck(3) ? luck_between(1, ADDRESSES_MAX) : WORKING_ADDRESSES_ALL;
+		*(int64_t *)out = luck(3) ? luck_between(1, ADDRESSES_MAX) : WORKING_ALL;
+	} else if (f->custom == &working_hosts_custom) {
+		*(int64_t *)out = luck(3) ? luck_between(1, 2) : WORKING_ALL;
 	} else if (f->custom == &severity_custom) {
 		for (int t = 0; t < THRESHOLD_COUNT; t++)
 			((int *)out)[t] = (int)luck_between(SEVERITY_NONE, SEVERITY_CRITICAL);
@@ -863,6 +866,25 @@ static void obey_addresses(struct monitor *m)
 	m->expect->working_addresses = UNSET;
 }
 
+static void obey_hosts(struct monitor *m)
+{
+	struct strings *others = &m->request->other_hosts;
+	struct problems problems = {0};
+
+	for (size_t i = 0; i < others->n; i++) {
+		free(others->item[i]);
+		others->item[i] =
+			mem_printf(luck(2) ? "other%zu.example" : "2001:db8:7::%zu", i + 1);
+	}
+	host_list_check(m, "", &problems);
+	if (problems.total == 0)
+		host_list_check_input(m, "", &problems);
+	if (problems.total == 0)
+		return;
+	strings_clear(others);
+	m->expect->working_hosts = UNSET;
+}
+
 /* Bends a random monitor to the rules that no table says. */
 static void obey(struct monitor *m)
 {
@@ -961,6 +983,7 @@ static void obey(struct monitor *m)
 	obey_forecast(m);
 	obey_same(m);
 	obey_unusual(&m->alert.unusual);
+	obey_hosts(m);
 }
 
 static void check_monitor(const struct monitor *m, unsigned encode_flags, unsigned decode_flags)

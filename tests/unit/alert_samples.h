@@ -21,7 +21,12 @@ struct sample {
 #define ALL_DOWN              VOTES("down", "down", "down")
 #define PROBE                 "'monitor':null,'probe':{'name':'tokyo-1'}"
 #define FLEET                 "'monitor':null,'probe':{'name':'several probes'}"
-#define STATUS_503            "down", "http.status", "status 503 from https://shop.example/"
+#define HOSTS(second, third)                                                                                        \
+	"'monitor':{'name':'shop','target':'https://web1.example/','other_hosts':['web2.example','web3.example']}," \
+	"'observed':{'addresses':[{'host':'web1.example','verdict':'up'},{'host':'web2.example'," second            \
+	"},{'host':'web3.example'," third "}]}"
+#define HOST_503   "'verdict':'down','reason':'http.status','status':503"
+#define STATUS_503 "down", "http.status", "status 503 from https://shop.example/"
 
 // clang-format off
 static const struct sample samples[] = {
@@ -41,7 +46,7 @@ static const struct sample samples[] = {
 	{"loss", "l3.loss", "3 of 10 pings to 192.0.2.10 were lost (30%), critical from 20%", ""},
 	{"value", "content.value", "queue is 1200, critical from 1000 up", ""},
 	{"value", "domain.expires", "the registration of shop.example expires on 2027-01-10, in 12 days", ""},
-	{"addresses", "addresses.failing", "192.0.2.11: connection refused by 192.0.2.11:443, 3 of 3 seats say so", ""},
+	{"addresses", "addresses.failing", "192.0.2.11 fails (connection refused by 192.0.2.11:443); 1 of 2 addresses work, 3 of 3 seats say so", ""},
 	{"failures", "quorum.failures", "48 % of requests failed from all 3 regions: status 502", ""},
 	{"failures", "quorum.failures", "31 % of requests failed from 2 of 3 regions: the body lacks the expected text", ""},
 	{"failures", "quorum.failures", "35 % of the packets were lost from 2 of 3 regions", ""},
@@ -79,6 +84,9 @@ static const struct sample samples[] = {
 	{"down", "content.missing", "the response is a redirect (status 301) that is not followed (expect.follow): the body (162 bytes) lacks \"Add to cart\"", ALL_DOWN},
 	{"down", "content.not_json", "the response is a redirect (status 302) that is not followed (expect.follow): the body (0 bytes) is not valid JSON: it is empty", ALL_DOWN},
 	{"down", "content.missing", "the connection ended before \"220\" arrived (step 1); instead: \"421 4.3.2\"", ALL_DOWN},
+	{"addresses", "addresses.failing", "web3.example fails (status 503); 2 of 3 hosts work, 3 of 3 seats say so", HOSTS("'verdict':'up'", HOST_503)},
+	{"down", "tcp.timeout", "web2.example fails (the connection attempt timed out (10000 ms)), as does web3.example; 1 of 3 hosts work, 2 must",
+		ALL_DOWN "," HOSTS("'verdict':'down','reason':'tcp.timeout'", HOST_503)},
 };
 
 #define CLOSED "'state':'closed','ended_at':'2026-12-29T10:04:20Z','closed_at':'" NOW "'"

@@ -667,19 +667,23 @@ static void trials_have_a_minute_of_each_quota(void **state UNUSED)
 		int64_t checks, checks_of_host, browser_checks;
 		int at_once; /* 99: no limit */
 		int64_t wait_ms;
+		size_t other_hosts;
 	} cases[] = {
-		{"a", CHECK_HTTP, 0, 3, 60, UNSET, UNSET, 20, 3000},
-		{"b", CHECK_HTTP, 0, 3, 60, 12, 0, 4, 15000},
-		{"c", CHECK_HTTP, ADDRESSES_ALL, 3, 60, UNSET, UNSET, 5, 12000},
-		{"d", CHECK_BROWSER, 0, 1, 60, 60, 3, 3, 20000},
-		{"e", CHECK_HTTP, 0, 50, 1, 1, UNSET, 1, 60000},
-		{"f", CHECK_HTTP, 0, 3, UNSET, UNSET, 3, 99, 0},
-		{ORGANIZATION_DEFAULT, CHECK_HTTP, 0, 3, 1, 1, 1, 99, 0},
+		{"a", CHECK_HTTP, 0, 3, 60, UNSET, UNSET, 20, 3000, 0},
+		{"b", CHECK_HTTP, 0, 3, 60, 12, 0, 4, 15000, 0},
+		{"c", CHECK_HTTP, ADDRESSES_ALL, 3, 60, UNSET, UNSET, 5, 12000, 0},
+		{"d", CHECK_BROWSER, 0, 1, 60, 60, 3, 3, 20000, 0},
+		{"e", CHECK_HTTP, 0, 50, 1, 1, UNSET, 1, 60000, 0},
+		{"f", CHECK_HTTP, 0, 3, UNSET, UNSET, 3, 99, 0, 0},
+		{ORGANIZATION_DEFAULT, CHECK_HTTP, 0, 3, 1, 1, 1, 99, 0, 0},
+		{"g", CHECK_HTTP, 0, 3, 60, UNSET, UNSET, 10, 6000, 1},
+		{"h", CHECK_HTTP, 0, 3, UNSET, 12, UNSET, 4, 15000, 1},
 	};
-	char target[] = "https://shop.example/", organization[16];
+	char target[] = "https://shop.example/", organization[16], *other = (char[]){"b.example"};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct request request = {.addresses = cases[i].addresses};
+		struct request request = {.addresses = cases[i].addresses,
+			.other_hosts = {&other, cases[i].other_hosts}};
 		const struct monitor m = {
 			.organization = strcpy(organization, cases[i].organization),
 			.type = cases[i].type,

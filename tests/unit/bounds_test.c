@@ -112,7 +112,7 @@ static void monitors(void **state UNUSED)
 		struct job *job = job_new(&m, 9);
 		assert_int_equal(bounds_check(&conf, &policy, job->monitor), cases[i].restriction);
 		if (cases[i].restriction != RESTRICTION_NONE) {
-			bounds_forbidden_result(&conf, &r, job, 2, cases[i].restriction);
+			bounds_forbidden_result(&conf, &policy, &r, job, 2);
 			assert_int_equal(r.verdict, VERDICT_NONE);
 			assert_int_equal(r.reason, REASON_INTERNAL_POLICY);
 			assert_non_null(strstr(r.detail, "according to its configuration"));

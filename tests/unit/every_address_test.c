@@ -148,7 +148,7 @@ static void the_addresses_make_one_vote(void **state)
 		const char *verdict, *reason, *crossed, *detail;
 	} cases[] = {
 		{"u", UNSET, "up", "ok", "", "1 of 1 address works"},
-		{"uuu", WORKING_ADDRESSES_ALL, "up", "ok", "", "3 of 3 addresses work"},
+		{"uuu", WORKING_ALL, "up", "ok", "", "3 of 3 addresses work"},
 		{"udu", 2, "warning", "addresses.failing", " addresses",
 			"192.0.2.2 fails (status 503); 2 of 3 addresses work"},
 		{"udu", 3, "down", "http.status", " addresses",

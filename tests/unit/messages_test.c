@@ -308,7 +308,7 @@ static void assert_japanese(char *text)
 {
 	static const char *const names[] = {"quorate", "shop", "wiki", "mail", "checkout", "queue",
 		"default", "tokyo", "paris", "ohio", "acme", "anna", "db", "https", "example",
-		"ping", NULL};
+		"ping", "web", NULL};
 	char quote = '\0';
 
 	for (const char *c = text; *c; c++) {

@@ -45,6 +45,7 @@ static const char *const reason_remedies[REASON_COUNT] = {
 	[REASON_HTTP_TIMEOUT] = "The server accepted the connection, but is overloaded or waits for a database or another service. If the page is always this slow, raise timeout",
 	[REASON_HTTP_TOO_MANY_REDIRECTS] = "Check the URL at which the redirects end, or raise expect.follow",
 	[REASON_HTTP_REDIRECT_LOOP] = "A proxy and the application often disagree on http and https, or on www. If the site needs a cookie, set request.cookies: true",
+	[REASON_HTTP_LEFT_HOST] = "Make the final URL the target, and name the first server in request.connect_to. To check only the redirect, set expect.follow: false",
 	[REASON_HTTP_CHALLENGE] = "Exempt the probes' addresses, or a secret header, in the web application firewall",
 	[REASON_CONTENT_MISSING] = "'quorate alert show CASE' has the beginning of the page. If JavaScript adds the text, use a browser check. If the URL redirects, set expect.follow",
 	[REASON_CONTENT_JSON] = "The alert has the value that was found. Repair the service, or correct expect.json",

@@ -34,7 +34,7 @@ static void fail_an_address(struct result *r)
 	struct family_finding *works = mem_alloc(sizeof(*works));
 	bool critical = false;
 
-	*works = (struct family_finding){FAMILY_IPV4, r->verdict, r->reason, r->detail,
+	*works = (struct family_finding){FAMILY_IPV4, r->verdict, r->reason, r->detail, NULL,
 		mem_strdup(WORKING_ADDRESS), r->phases.total_us, r->status, UNSET, UNSET, UNSET,
 		UNSET};
 	r->addresses = (struct list){works, 1};

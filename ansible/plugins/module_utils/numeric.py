@@ -13,7 +13,7 @@ NUMERIC = re.compile(r"""
     | (programs|browsers)_at_once | browser_checks_per_minute | per_second | per_destination | (in_flight|body|results|spool)_max
     | (monitors|(organizations\.)?defaults)\.(
           quorum\.(seats|per_seat|rounds|down|up) | alert\.(flapping\.changes|unusual\.factor) | request\.(packets|size|ttl)
-        | (steps\.)?expect\.(follow | max_hops | hops\.status | working_addresses | json\.(less|greater)
+        | (steps\.)?expect\.(follow | max_hops | hops\.status | working_(addresses|hosts) | json\.(less|greater)
                             | (certificate_days|registration_days|value\.above|value\.below)\.(warning|critical)))
 """, re.VERBOSE)
 

@@ -8,6 +8,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/messages/cause.h"
 #include "coordinator/messages/notification_certificate.h"
+#include "coordinator/messages/notification_hosts.h"
 #include "coordinator/messages/notification_words.h"
 #include "coordinator/messages/short_reason.h"
 #include "coordinator/notify/digest/listing.h"
@@ -247,7 +248,8 @@ static json_t *list_entry(const json_t *alert, enum group group)
 	static const char *const members[] = {"case", "organization", "state", "kind", "severity",
 		"reason", "closed_because", "held_ms", "holds_back", "url"},
 				 *const subjects[] = {"monitor", "probe", "objective"},
-				 *const subject[] = {"id", "name", "title", "target", "exhausted"};
+				 *const subject[] = {"id", "name", "title", "target", "other_hosts",
+					 "exhausted"};
 	/* Programs know one event for the end of an alert; "closed_because" tells the two apart. */
 	enum group event = group == GROUP_WITHDRAWN ? GROUP_CLOSED
 			   : group == GROUP_WORSE   ? GROUP_CHANGED
@@ -258,6 +260,7 @@ static json_t *list_entry(const json_t *alert, enum group group)
 	for (size_t i = 0; i < ARRAY_LEN(members); i++)
 		copy_member(entry, alert, members[i]);
 	outage_facts_copy(entry, alert);
+	notification_hosts_copy(entry, alert);
 	for (size_t k = 0; k < ARRAY_LEN(subjects); k++) {
 		const json_t *from = json_object_get(alert, subjects[k]);
 		if (!json_is_object(from))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/digest/traits.h"
 
+#include "coordinator/explain/host_findings.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
@@ -87,7 +88,10 @@ void traits_read(const struct alert *alert, struct traits *out)
 {
 	json_t *observed = json_block_load(&alert->observed),
 	       *votes = json_block_load(&alert->votes);
-	const char *address = value_text(observed, "address", NULL),
+	/* The target and the address of a warning may be those of a host that works. */
+	const json_t *failed = host_first_failed(observed);
+	const char *address = value_text(failed ? failed : observed, "address", NULL),
+		   *target = value_text(failed, "host", alert->monitor.target),
 		   *reason = alert->reason.code ? alert->reason.code : "";
 	*out = (struct traits){{NULL}};
 	if (address) {
@@ -97,8 +101,8 @@ void traits_read(const struct alert *alert, struct traits *out)
 	if (alert->kind == ALERT_CERTIFICATE || strncmp(reason, "tls.", 4) == 0)
 		out->text[TRAIT_ISSUER] =
 			mem_strdup(value_text(observed, "certificate.issuer", NULL));
-	if (alert->monitor.target)
-		out->text[TRAIT_HOST] = target_host(alert->monitor.target);
+	if (target)
+		out->text[TRAIT_HOST] = target_host(target);
 	out->text[TRAIT_SERVICE] = mem_strdup(alert->monitor.service);
 	out->text[TRAIT_REGION] = mem_strdup(lone_region(
 		votes, alert->kind < ALERT_KIND_COUNT ? alert_kind_names[alert->kind] : ""));

@@ -12,6 +12,7 @@
 #include "coordinator/registry/zones.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
@@ -241,9 +242,9 @@ static void plan_identify(struct plan_item *item, const struct registered *old)
 	}
 	m->id = old->m.id;
 	m->revision = old->m.revision;
-	m->retargeted_wall_ms = m->type == old->m.type && strcmp(m->target, old->m.target) == 0
-					? old->m.retargeted_wall_ms
-					: clock_wall_ms();
+	bool has_same_target = m->type == old->m.type && strcmp(m->target, old->m.target) == 0 &&
+			       strings_same(&m->request->other_hosts, &old->m.request->other_hosts);
+	m->retargeted_wall_ms = has_same_target ? old->m.retargeted_wall_ms : clock_wall_ms();
 	item->kind = same_document(m, &old->m) ? PLAN_UNCHANGED : PLAN_UPDATE;
 	if (!monitor_same_check(m, &old->m))
 		m->revision++;

@@ -8,7 +8,7 @@
 #include "coordinator/registry/references.h"
 
 #include "proto/base/mem.h"
-#include "proto/base/url.h"
+#include "proto/monitor/host_list.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -100,11 +100,11 @@ static void add(struct use **uses, const char *key, int64_t monitors, int64_t ra
 	free(use);
 }
 
-static char *key_on_host(const struct monitor *m)
+static char *key_on_host(const struct monitor *m, int i)
 {
-	char host[URL_HOST_SIZE];
+	char host[MONITOR_HOST_SIZE];
 
-	url_host(m->target, host);
+	monitor_limited_host(m, i, host);
 	return mem_printf("%s %s", m->organization, host);
 }
 
@@ -118,14 +118,15 @@ static void change_use(struct use **uses, const struct monitor *m, int64_t seats
 	int64_t rate = m->enabled ? 60000 * RATE_ONE / m->interval_ms * seats * m->quorum.per_seat *
 					    check_rates_weight(m)
 				  : 0;
-	char *on_host;
 
 	if (strcmp(m->organization, ORGANIZATION_DEFAULT) == 0)
 		return;
-	on_host = key_on_host(m);
-	add(uses, m->organization, sign, sign * rate);
-	add(uses, on_host, sign, sign * rate);
-	free(on_host);
+	add(uses, m->organization, sign, sign * rate * monitor_count_hosts(m));
+	for (int i = 0; i < monitor_count_hosts(m); i++) {
+		char *on_host = key_on_host(m, i);
+		add(uses, on_host, sign, sign * rate);
+		free(on_host);
+	}
 	if (check_traits(m->type)->needs_browser) {
 		char *key = key_of_browsers(m);
 		add(uses, key, sign, sign * rate);
@@ -163,18 +164,21 @@ static bool exceeds(int64_t now, int64_t more, int64_t quota)
 }
 
 /* QUOTA: of its checks of one host. */
-static void check_host(const struct use *uses, const struct use *changes, const struct monitor *m,
+static void check_hosts(const struct use *uses, const struct use *changes, const struct monitor *m,
 	int64_t quota, const char *path, struct problems *p)
 {
-	char *key = key_on_host(m);
-	const struct use *now = find(uses, key), *change = find(changes, key);
+	for (int i = 0; quota != UNSET && i < monitor_count_hosts(m); i++) {
+		char *key = key_on_host(m, i);
+		const struct use *now = find(uses, key), *change = find(changes, key);
 
-	if (exceeds(now->rate, change->rate, quota == UNSET ? UNSET : quota * RATE_ONE))
-		problems_add(p, path,
-			"organization '%s' would check %s %lld times per minute; its quota is %lld (quotas.checks_of_host in coordinator.yml)",
-			m->organization, strchr(key, ' ') + 1,
-			(long long)((now->rate + change->rate) / RATE_ONE), (long long)quota);
-	free(key);
+		if (exceeds(now->rate, change->rate, quota * RATE_ONE))
+			problems_add(p, path,
+				"organization '%s' would check %s %lld times per minute; its quota is %lld (quotas.checks_of_host in coordinator.yml)",
+				m->organization, strchr(key, ' ') + 1,
+				(long long)((now->rate + change->rate) / RATE_ONE),
+				(long long)quota);
+		free(key);
+	}
 }
 
 /* QUOTA: of its checks in a browser. */
@@ -214,7 +218,7 @@ static void check_uses(struct registry *r, const struct use *uses, const struct 
 			"coordinator.yml); use a longer interval",
 			m->organization, (long long)((now->rate + change->rate) / RATE_ONE),
 			(long long)quota.checks);
-	check_host(uses, changes, m, quota.checks_of_host, path, p);
+	check_hosts(uses, changes, m, quota.checks_of_host, path, p);
 	if (check_traits(m->type)->needs_browser)
 		check_browsers(uses, changes, m, quota.browser_checks, path, p);
 }

@@ -7,6 +7,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "proto/monitor/host_list.h"
 #include "quorate/duration.h"
 #include "quorate/minmax.h"
 
@@ -15,7 +16,7 @@
 #include <string.h>
 #include <uthash.h>
 
-#define CHARGES_MAX 3
+#define CHARGES_MAX (2 + HOST_LIST_MAX)
 
 /* A full bucket needs no entry. The table is in the order of the last charges. */
 struct trial_bucket {
@@ -37,33 +38,35 @@ static int64_t refill_ms(int64_t checks, int64_t per_minute)
 	return checks < per_minute ? (checks * MINUTE_MS + per_minute - 1) / per_minute : MINUTE_MS;
 }
 
+/* Returns the number of charges that it has written: 0 if the quota PER_MINUTE is not set. */
+static size_t write_charge(struct charge *out, const struct monitor *m, const char *quota,
+	const char *host, int64_t checks, int64_t per_minute)
+{
+	if (per_minute == UNSET)
+		return 0;
+	out->quota = quota;
+	out->refill_ms = refill_ms(checks, per_minute);
+	snprintf(out->key, sizeof(out->key), "%s %s %s", m->organization, quota, host);
+	return 1;
+}
+
 static size_t list_charges(const struct registry *r, const struct monitor *m, int n_probes,
 	struct charge out[CHARGES_MAX])
 {
 	const struct quotas quotas = quotas_of(r, m->organization);
-	char host[URL_HOST_SIZE];
-	const struct {
-		const char *name, *host;
-		int64_t per_minute;
-	} all[CHARGES_MAX] = {{"checks", "", quotas.checks},
-		{"checks_of_host", host, quotas.checks_of_host},
-		{"browser_checks", "",
-			check_traits(m->type)->needs_browser ? quotas.browser_checks : UNSET}};
-	size_t n = 0;
+	int64_t each = (int64_t)n_probes * check_rates_weight(m);
+	char host[MONITOR_HOST_SIZE];
 
 	if (n_probes == 0 || strcmp(m->organization, ORGANIZATION_DEFAULT) == 0)
 		return 0;
-	url_host(m->target, host);
-	for (size_t i = 0; i < CHARGES_MAX; i++) {
-		if (all[i].per_minute == UNSET)
-			continue;
-		out[n].quota = all[i].name;
-		out[n].refill_ms =
-			refill_ms((int64_t)n_probes * check_rates_weight(m), all[i].per_minute);
-		snprintf(out[n].key, sizeof(out[n].key), "%s %s %s", m->organization, all[i].name,
-			all[i].host);
-		n++;
+	size_t n = write_charge(out, m, "checks", "", each * monitor_count_hosts(m), quotas.checks);
+
+	for (int i = 0; i < monitor_count_hosts(m); i++) {
+		monitor_limited_host(m, i, host);
+		n += write_charge(&out[n], m, "checks_of_host", host, each, quotas.checks_of_host);
 	}
+	if (check_traits(m->type)->needs_browser)
+		n += write_charge(&out[n], m, "browser_checks", "", each, quotas.browser_checks);
 	return n;
 }
 

@@ -3,6 +3,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "proto/monitor/host_list.h"
 #include "proto/monitor/monitor.h"
 
 #include <string.h>
@@ -56,16 +57,18 @@ void samples_record_address(struct watched_monitor *wd, const struct result *r)
 	wd->address_hash = hash_host(host);
 }
 
-/* Finds or adds the entry for WD. The host name is the key until a result provides an address. */
-static struct sampled_address *sampled_address_of(const struct watched_monitor *wd)
+/*
+ * Finds or adds the entry for host I of WD. The host name is the key until a result provides an
+ * address, and with several hosts.
+ */
+static struct sampled_address *sampled_address_of(const struct watched_monitor *wd, int i)
 {
 	uint32_t hash = wd->address_hash;
 	struct sampled_address *a;
 	char host[MONITOR_HOST_SIZE];
-	int port;
 
-	if (hash == 0) {
-		monitor_destination(&wd->entry->m, host, &port);
+	if (hash == 0 || monitor_has_other_hosts(&wd->entry->m)) {
+		monitor_host(&wd->entry->m, i, host);
 		hash = hash_host(host);
 	}
 	HASH_FIND(hh, wd->v->sampled, &hash, sizeof(hash), a);
@@ -132,7 +135,20 @@ static bool must_yield_to_other_monitor(const struct sampled_address *a,
 void samples_sync_pause(struct watched_monitor *wd)
 {
 	if (partial_of(wd->w)->phase != PARTIAL_NONE)
-		sampling_share_rest(wd->w, &sampled_address_of(wd)->rest);
+		sampling_share_rest(wd->w, &sampled_address_of(wd, 0)->rest);
+}
+
+/* The permit with which WD may sample its host I, or NULL. Without MAY_BEGIN it has to hold one. */
+static struct sample_permit *find_permit(const struct watched_monitor *wd, int i,
+	uint64_t organization, bool may_begin, int64_t now_ms)
+{
+	struct sampled_address *a = sampled_address_of(wd, i);
+	struct sample_permit *permit = held_permit(a, &wd->id, now_ms);
+
+	if (sampling_is_resting(&a->rest, now_ms) ||
+		must_yield_to_other_monitor(a, wd, organization, now_ms))
+		return NULL;
+	return permit || !may_begin ? permit : find_available_permit(a, organization, now_ms);
 }
 
 bool samples_try_charge(struct watched_monitor *wd, int index, int64_t now_ms)
@@ -144,24 +160,23 @@ bool samples_try_charge(struct watched_monitor *wd, int index, int64_t now_ms)
 	uint64_t organization = quarantine_organization_hash(monitor_organization(&wd->entry->m));
 	int64_t rate = budget_rate_of_probe(probe->scheduled_per_1000_s, BUDGET_SAMPLE);
 	struct budget *budget = &probe->budget[BUDGET_SAMPLE];
-	struct sampled_address *a = sampled_address_of(wd);
-	struct sample_permit *permit = held_permit(a, &wd->id, now_ms);
-
-	if (sampling_is_resting(&a->rest, now_ms) ||
-		must_yield_to_other_monitor(a, wd, organization, now_ms))
-		return false;
 	/* Half of a probe's budget is reserved for monitors that already have a permit. */
-	if (!permit && budget_has(budget, rate, 1, now_ms - BUDGET_DEPTH_MS / 2))
-		permit = find_available_permit(a, organization, now_ms);
-	if (!permit)
-		return false;
+	bool may_begin = budget_has(budget, rate, 1, now_ms - BUDGET_DEPTH_MS / 2);
+	struct sample_permit *permit[HOST_LIST_MAX];
+	int n = monitor_count_hosts(&wd->entry->m);
+
+	for (int i = 0; i < n; i++)
+		if (!(permit[i] = find_permit(wd, i, organization, may_begin, now_ms)))
+			return false;
 	if (!budget_has(budget, rate, 1, now_ms)) {
-		permit->until_ms = 0;
+		for (int i = 0; i < n; i++)
+			permit[i]->until_ms = 0;
 		return false;
 	}
 	budget_take(budget, rate, 1, now_ms);
-	*permit = (struct sample_permit){
-		wd->id, organization, now_ms + PERMIT_PERIODS * sampling_period_ms(wd->w)};
+	for (int i = 0; i < n; i++)
+		*permit[i] = (struct sample_permit){
+			wd->id, organization, now_ms + PERMIT_PERIODS * sampling_period_ms(wd->w)};
 	return true;
 }
 

@@ -54,8 +54,8 @@ static bool lacks_family(const struct probe *probe, enum address_family family)
 {
 	if (!probe || probe->announced_wall_ms == UNSET)
 		return false;
-	return (family == FAMILY_IPV4 && !probe->announced.ipv4) ||
-	       (family == FAMILY_IPV6 && !probe->announced.ipv6);
+	return ((family == FAMILY_IPV4 || family == FAMILY_BOTH) && !probe->announced.ipv4) ||
+	       ((family == FAMILY_IPV6 || family == FAMILY_BOTH) && !probe->announced.ipv6);
 }
 
 static bool has_result(const struct watched_monitor *wd, const struct watch_voter *voter)

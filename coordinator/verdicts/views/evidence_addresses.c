@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The text of an alert about a monitor with `addresses: all`. A result has one reason, but its
- * addresses may cross several thresholds, and the alert of each has to name its own server. */
+/* The text of an alert about several addresses or hosts. A result has one reason, but its parts
+ * may cross several thresholds, and the alert of each has to name its own server. */
 #include "coordinator/verdicts/views/evidence_addresses.h"
 
 #include "proto/base/member.h"
@@ -35,7 +35,8 @@ void evidence_addresses_format_reason(
 
 	if (one == NULL || reason_class(reason) != REASON_CLASS_WARNING)
 		return;
-	snprintf(text, text_size, "%s: %s", member_text_or_empty(one, "address"),
+	snprintf(text, text_size, "%s: %s",
+		value_text(one, "host", member_text_or_empty(one, "address")),
 		member_text_or_empty(one, "detail"));
 	utf8_trim(text);
 }

@@ -20,6 +20,7 @@
 #include "proto/base/member.h"
 #include "proto/base/plural.h"
 #include "proto/base/text.h"
+#include "proto/monitor/host_list.h"
 #include "quorate/duration.h"
 
 #include <stdio.h>
@@ -219,11 +220,13 @@ static json_t *explain_refusals(const struct verdicts *v, const struct monitor *
 				json_array_append_new(out, other);
 			continue;
 		}
-		json_array_append_new(
-			out, json_pack("{s:s, s:s, s:s, s:s}", "probe", probe->name, "region",
-				     probe->region, "why",
-				     restriction_text(restriction, &probe->announced, m, words),
-				     "remedy", remedy_for_restriction(r, restriction, m, remedy)));
+		struct one_host room;
+		const struct monitor *host = registry_restricted_host(probe, m, &room);
+		json_array_append_new(out,
+			json_pack("{s:s, s:s, s:s, s:s}", "probe", probe->name, "region",
+				probe->region, "why",
+				restriction_text(restriction, &probe->announced, host, words),
+				"remedy", remedy_for_restriction(r, restriction, host, remedy)));
 	}
 	return out;
 }
@@ -318,11 +321,12 @@ static json_t *explain_address_remedy(struct registry *r, const struct monitor *
 	size_t i;
 
 	json_array_foreach (votes, i, vote) {
-		const char *detail = member_text(vote, "detail"), *why;
+		const char *rest = strstr(member_text_or_empty(vote, "detail"), " resolves to "),
+			   *why;
 		struct cidr parsed;
 
 		if (text_same(member_text(vote, "reason"), reason_code(REASON_INTERNAL_POLICY)) &&
-			detail && sscanf(detail, "%*s resolves to %45[^,]", address) == 1 &&
+			rest && sscanf(rest, " resolves to %45[^,]", address) == 1 &&
 			cidr_parse(address, &parsed, &why) == 0)
 			return json_string(remedy_for_target(r, m, address, remedy));
 	}
@@ -365,7 +369,9 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 		wd->w->held, "sentence", explain_sentence(wd, decision, &tally));
 	places_explain(wd, out);
 	diagnosis_explain(wd, out);
-	json_t *addresses = target_addresses_words(json_object_get(out, "votes"));
+	json_t *addresses = monitor_has_other_hosts(&entry->m)
+				    ? NULL
+				    : target_addresses_words(json_object_get(out, "votes"));
 	if (addresses)
 		json_object_set_new(out, "different_addresses", addresses);
 	redirect_notice_add(out, &entry->m, json_object_get(out, "votes"));

@@ -9,6 +9,7 @@
  */
 #include "coordinator/verdicts/internal.h"
 
+#include "coordinator/explain/host_findings.h"
 #include "coordinator/explain/path_shape.h"
 #include "coordinator/explain/paths.h"
 #include "coordinator/verdicts/compact_result.h"
@@ -18,7 +19,7 @@
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
-#include "proto/monitor/monitor.h"
+#include "proto/monitor/host_list.h"
 #include "proto/trace.h"
 #include "quorate/minmax.h"
 
@@ -349,20 +350,47 @@ static void choose_tcp_probes(
 		to[ALSO_FAILING] = all[other < n ? other : 1];
 }
 
+/*
+ * Of several hosts, the one whose failure the result of the probe FAILING describes, provided that
+ * the probe PASSING reaches it. -1: there is none.
+ */
+static int find_disputed_host(
+	const struct watched_monitor *wd, const struct probe *failing, const struct probe *passing)
+{
+	json_t *here = evidence_result(wd, failing->key),
+	       *there = evidence_result(wd, passing->key);
+	const json_t *failed = host_first_failed(here), *one;
+	int found = -1;
+	size_t i;
+
+	json_array_foreach (host_findings(here), i, one)
+		if (one == failed && (int)i < monitor_count_hosts(&wd->entry->m) &&
+			host_verdict(json_array_get(host_findings(there), i)) != VERDICT_DOWN)
+			found = (int)i;
+	json_decref(here);
+	json_decref(there);
+	return found;
+}
+
 /* Adds the traces by ICMP of a disputed outage, in which the probe PASSING reaches the target. */
 static void choose_icmp_probes(const struct watched_monitor *wd, const json_t *votes,
 	const struct probe *passing, struct destination to[SIDES])
 {
+	const struct probe *failing =
+		to[FAILING].probe ? to[FAILING].probe : find_pinging_probe(wd, votes, true);
 	struct destination named = {.probe = passing};
-	int port;
+	int host = failing && monitor_has_other_hosts(&wd->entry->m)
+			   ? find_disputed_host(wd, failing, passing)
+			   : 0;
 
-	monitor_destination(&wd->entry->m, named.host, &port);
+	if (host >= 0)
+		monitor_host(&wd->entry->m, host, named.host);
 	if (!named.host[0])
 		return;
 	to[PASSING] = named;
 	if (!to[FAILING].probe) {
 		to[FAILING] = named;
-		to[FAILING].probe = find_pinging_probe(wd, votes, true);
+		to[FAILING].probe = failing;
 	}
 }
 

@@ -26,7 +26,10 @@ const PAGE = 100;
 /** @param {Alert | AlertHead} a */
 const seatsOfAlert = (a) => (typeof a.monitor === 'string' ? seatsOf(a.monitor) : /** @type {Alert} */ (a).quorum?.seats);
 /** @param {Alert | AlertHead} a */
-export const kindOf = (a) => (has(`k_${a.kind}`) ? t(`k_${a.kind}`, { seats: seatsOfAlert(a) }) : a.kind);
+export function kindOf(a) {
+  if (a.kind === 'addresses' && typeof a.monitor === 'object' && a.monitor?.other_hosts) return t('k_hosts');
+  return has(`k_${a.kind}`) ? t(`k_${a.kind}`, { seats: seatsOfAlert(a) }) : a.kind;
+}
 /** In the language that the API was asked for. @param {Alert} a */
 export const reasonOf = (a) => plainReason(a, a.reason?.display ?? a.reason?.text ?? '', { seats: a.quorum?.seats, votes: a.votes });
 /** The badge of an open alert. A regional one has the name that its monitor's state has. @param {Alert | AlertHead} a */

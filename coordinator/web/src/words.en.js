@@ -128,6 +128,7 @@ export default {
   k_undetermined: 'Undetermined',
   k_value: 'Value',
   k_addresses: 'Addresses',
+  k_hosts: 'Hosts',
   k_loss: 'Loss',
   k_flapping: 'Flapping',
   k_objective: 'Error budget',

@@ -6,6 +6,7 @@ import { useLive } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { lang, t } from '../i18n.js';
 import { Actions } from '../monitor/actions.jsx';
+import { withHosts } from '../monitor/hosts.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
 import { alerts, monitors, ready } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
@@ -58,7 +59,8 @@ function Page({ id }) {
     await load(id).then(replace, () => {}); // the next poll repeats it
   };
   const sendComment = async () => reload(true, await send('POST', `/alerts/${a.case}/comment`, { comment }));
-  const about = [kindOf(a), isNamed(a.organization) && organizationTitle(a.organization), monitor?.type !== 'heartbeat' && monitor?.target];
+  const target = monitor && monitor.type !== 'heartbeat' && withHosts(monitor.target, monitor.other_hosts),
+    about = [kindOf(a), isNamed(a.organization) && organizationTitle(a.organization), target];
   return (
     <div class="monitor">
       <PageHeader

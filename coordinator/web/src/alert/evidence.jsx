@@ -4,6 +4,7 @@ import { responseMs } from '../history.js';
 import { hasOneSeat, t } from '../i18n.js';
 import { Opinion, byRegion, sawWords, says, title } from '../marks.jsx';
 import { FailedRequests, Redirects, Steps } from '../monitor/chains.jsx';
+import { Hosts } from '../monitor/hosts.jsx';
 import { Measures, measuresOf } from '../monitor/measures.jsx';
 import { probeName } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
@@ -54,6 +55,7 @@ export function Evidence({ a }) {
   if (votes.length === 0) return null; // nobody votes on a probe or an SLO
   return (
     <>
+      <Hosts seen={[{ region: null, addresses: seen?.addresses }]} />
       <Panel id="votes" title={t('evidence')}>
         <table class="evidence">
           <tbody>

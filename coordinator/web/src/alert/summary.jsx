@@ -174,7 +174,13 @@ export function AlertSummary({ a, votes, regions, memo, linked, brief }) {
       <Changes a={a} />
       {a.kind === 'slow' && <SlowPhase a={a} />}
       {a.muted_until && !isOver && !linked && <p role="status">{t('muted_until', { time: moment(a.muted_until, now.value) })}</p>}
-      <Facts seen={brief || isUnchecked ? null : a.observed} isJob={a.monitor?.type === 'heartbeat'} alert={a} memo={memo} />
+      {/* The response in an alert about some addresses is that of one which works. */}
+      <Facts
+        seen={brief || isUnchecked || a.kind === 'addresses' ? null : a.observed}
+        isJob={a.monitor?.type === 'heartbeat'}
+        alert={a}
+        memo={memo}
+      />
     </Summary>
   );
 }

@@ -32,7 +32,9 @@ const KEYWORD = 'expect.body_contains',
   COOKIES = 'request.cookies',
   COMPRESSION = 'request.compression',
   DOWNGRADE = 'expect.allow_downgrade',
-  ADDRESSES = 'request.addresses';
+  ADDRESSES = 'request.addresses',
+  HOSTS = 'request.other_hosts',
+  WORKING_HOSTS = 'expect.working_hosts';
 
 /** These fields mean something only with a token URL. */
 const OAUTH = ['scope', 'audience', 'resource', 'credentials_in'].map((key) => `request.auth.${key}`);
@@ -159,6 +161,11 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, s
   const others = [...options].filter(([path]) => !['type', 'target', 'organization', ...usual].includes(path));
   for (const [path] of others)
     if (valueAt(value, path) !== undefined || refusal.refused?.mistakes.some((x) => isWithin(x.path, path))) added.add(path);
+  // The number belongs to the list, so it is shown with it, and after it.
+  if (added.has(HOSTS)) {
+    added.delete(WORKING_HOSTS);
+    added.add(WORKING_HOSTS);
+  }
   const hasCertificate =
     options.has(CERTIFICATE) &&
     (['tls', 'redirect', 'journey'].includes(type) ||
@@ -172,9 +179,10 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, s
   };
   /** @param {string} path */
   const remove = (path) => {
-    added.delete(path);
+    const paths = path === HOSTS ? [HOSTS, WORKING_HOSTS] : [path];
+    for (const one of paths) added.delete(one);
     refusal.fail(null);
-    write(withOption(value, path, undefined));
+    write(paths.reduce((next, one) => withOption(next, one, undefined), value));
     moveFocus({ to: '.add-option' });
   };
   const takeKeyword = () => {

@@ -35,7 +35,7 @@ async function findKeyword(run, monitor) {
 async function countAddresses(run, monitor) {
   const { type, target, request } = monitor;
   if (!['http', 'ping', 'tcp', 'tls', 'grpc', 'websocket'].includes(type) || !isNamed(target)) return 0;
-  if (request?.addresses || request?.proxy || request?.connect_to) return 0;
+  if (request?.addresses || request?.other_hosts || request?.proxy || request?.connect_to) return 0;
   return (await run({ ...monitor, timeout: '2s', request: { ...request, addresses: 'all' } })).results[0]?.addresses?.length ?? 0;
 }
 

@@ -84,6 +84,8 @@ export default {
   vote_excluded: 'not counted: {why}',
   redirect_foreign:
     'The target redirects to another site, so a page of {host} is checked instead. If that is intended, list the hosts that redirects may lead to in “Redirects to other hosts” (expect.foreign_hosts).',
+  redirect_left_host:
+    'A listed host only redirects to {host}, so its own page is not checked. Make the final URL the target and enter the first server under “Connect to”, or turn off “Follow redirects”.',
   redirect_left:
     'The chosen address (request.{option}) applies only to the redirect, and the page of {host} comes from another address. To check that page at the chosen address, make the final URL the target.',
   redirect_insecure:

@@ -21,6 +21,7 @@ import { PageHeader } from '../ui/page_header.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { Actions } from './actions.jsx';
 import { Details } from './details.jsx';
+import { Hosts, withHosts } from './hosts.jsx';
 import { Regions } from './regions.jsx';
 import { MissingMonitor } from './removed.jsx';
 import { Dispute, Silences, StateSummary, Waking, Weaknesses, isTroubled } from './state.jsx';
@@ -89,7 +90,7 @@ function Page({ id, onMissing }) {
             {labelText(e.label)}
           </Badge>
         }
-        description={<bdi>{m.type === 'heartbeat' ? t('l_type_heartbeat') : m.target}</bdi>}
+        description={<bdi>{m.type === 'heartbeat' ? t('l_type_heartbeat') : withHosts(m.target, m.request?.other_hosts)}</bdi>}
         back={
           isNamed(organization)
             ? { href: `/?org=${encodeURIComponent(organization)}`, text: organizationTitle(organization) }
@@ -106,6 +107,7 @@ function Page({ id, onMissing }) {
         ))}
         {isAlertFirst && tiles}
         {alerts.length === 0 ? <StateSummary m={m} e={e} results={results} /> : <Dispute e={e} />}
+        <Hosts seen={e.votes.filter((v) => v.fate === 'counted' || v.fate === 'same-seat')} />
         <Waking e={e} />
         <Weaknesses e={e} />
         <Availability id={m.id} state={e.state} />
