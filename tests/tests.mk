@@ -148,7 +148,7 @@ check-source-stage:
 # The arguments of make for each part of check-all. The parts exist because a hosted job ends after six hours.
 ALL_code   := "check SANITIZE=address" check-e2e check-services "check-histories SANITIZE=address" "lint LINT_NODES=225000" \
 	"CC=clang-22 CI=true all test-programs" cluster-mutants fuzz \
-	$(foreach set,debian-13 ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)")
+	$(foreach set,debian-13 debian-13-backports ubuntu-24.04 newest newest-headers,"check-libraries LIBRARIES=$(set)")
 ALL_hosts  := packages "packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static \
 	check-fleet e2e-upgrade e2e-journey e2e-ansible e2e-ansible-current e2e-docker e2e-candidate check-workflows check-chroot check-source-stage \
 	check-ubuntu-flags

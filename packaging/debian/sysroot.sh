@@ -2,7 +2,7 @@
 # usage: sysroot.sh ARCH PACKAGE…     (by `make deb ARCH=…`) unpacks what a program for ARCH is compiled and linked against
 # under build/deb/sysroot-ARCH, with as much of dpkg's database as dpkg-shlibdeps reads. Nothing is installed: the -dev
 # packages of two architectures cannot stand side by side on one machine. SYSROOT_NAME replaces ARCH in the directory's name.
-# SYSROOT_SUITE names another release of Debian than this machine's.
+# SYSROOT_SUITE names another release of Debian than this machine's. PACKAGE/SUITE-backports is taken from the backports.
 set -eu
 arch=$1; shift
 cd "$(dirname "$0")/../.."
@@ -15,10 +15,8 @@ mkdir -p "$root/apt/lists/partial" "$root/apt/archives/partial" "$root/var/lib/d
 exec 3>"$root.log"
 
 # This machine's mirrors, for another architecture, with lists of our own.
-suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
-apt-get indextargets --format '$(REPO_URI) $(CODENAME) $(COMPONENT)' 'Created-By: Packages' |
-    awk -v s="$suite" -v wanted="${SYSROOT_SUITE:-$suite}" '$2 == s || $2 ~ "^" s "-" { sub(s, wanted, $2); print "deb", $1, $2, $3 }' \
-        >"$root/apt/sources.list"
+case $* in *-backports*) backports=backports ;; *) backports= ;; esac
+sh packaging/debian/mirrors.sh deb "${SYSROOT_SUITE:-}" $backports >"$root/apt/sources.list"
 : >"$root/apt/status"
 apt() {
     apt-get -qq -o APT::Architecture="$arch" -o APT::Architectures="$arch" -o APT::Sandbox::User="$(id -un)" \

@@ -11,15 +11,17 @@ end_to_end='options path_by_name websocket grpc journey_check doctor_faults tole
 fail() { echo "$0: $1" >&2; exit 1; }
 
 # ---- the sources: each sets lib, the directory of the libraries, and ldflags
-from_debian() { # SUITE
+from_debian() { # NAME SUITE [PACKAGE…]
+    name=$1 suite=$2
+    shift 2
     # The libraries need the C library of their release, and that needs its loader and the sanitizers that know its functions.
     # shellcheck disable=SC2086
-    SYSROOT_NAME=$1 SYSROOT_SUITE=$1 sh packaging/debian/sysroot.sh "$(dpkg --print-architecture)" ${PACKAGES:?} libasan8 libubsan1
-    root=$PWD/build/deb/sysroot-$1
+    SYSROOT_NAME=$name SYSROOT_SUITE=$suite sh packaging/debian/sysroot.sh "$(dpkg --print-architecture)" ${PACKAGES:?} libasan8 libubsan1 "$@"
+    root=$PWD/build/deb/sysroot-$name
     lib=$root/usr/lib/$(uname -m)-linux-gnu
     ldflags="-Wl,--dynamic-linker=$(echo "$lib"/ld-linux*.so.*),--allow-shlib-undefined"
     # shellcheck disable=SC2016
-    dpkg-query --admindir="$root/var/lib/dpkg" -W -f '${source:Package} ${source:Version}\n' | grep -E '^(c-ares|curl|openssl|glibc) ' | sort -u
+    dpkg-query --admindir="$root/var/lib/dpkg" -W -f '${source:Package} ${source:Version}\n' | grep -E '^(c-ares|curl|ngtcp2|nghttp3|openssl|glibc) ' | sort -u
 }
 
 conda_versions() {
@@ -39,14 +41,18 @@ from_conda() { # PACKAGE…
 # ---- the sets
 cflags= # if empty, the objects of build/address are linked again
 case $set in
-debian-13) from_debian trixie ;;
+debian-13) from_debian trixie trixie ;;
+debian-13-backports)
+    # shellcheck disable=SC2046
+    from_debian trixie-backports trixie $(printf '%s/trixie-backports ' libcurl4-openssl-dev libcurl4t64 \
+        libngtcp2-dev libngtcp2-16 libnghttp3-dev libnghttp3-9) ;;
 ubuntu-24.04) from_conda libcurl=8.5 c-ares=1.27 openssl=3.2 ;; # this build of libcurl does not load with OpenSSL 3.0
 newest) from_conda libcurl c-ares openssl ;;
 newest-headers)
     from_conda libcurl c-ares openssl
     # The headers of a new version can be older than the objects, so the versions are among the flags, whose change rebuilds everything.
     cflags="-O0 -g1 -Werror -I$build/prefix/include -DLIBRARY_VERSIONS=$(conda_versions | cksum | cut -d ' ' -f 1)" ;;
-*) echo "$0: no set '$set'; accepted: debian-13, ubuntu-24.04, newest, newest-headers" >&2; exit 2 ;;
+*) echo "$0: no set '$set'; accepted: debian-13, debian-13-backports, ubuntu-24.04, newest, newest-headers" >&2; exit 2 ;;
 esac
 
 # Unlike RUNPATH, RPATH also applies to the libraries of libraries, such as the libssl of libevent.
