@@ -5,6 +5,7 @@
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "quorate/limits.h"
 #include "quorate/reason.h"
 
 #include <stdlib.h>

@@ -4,6 +4,7 @@
 #include "coordinator/verdicts/views/evidence_addresses.h"
 
 #include "proto/base/member.h"
+#include "proto/base/text.h"
 #include "quorate/sentence.h"
 #include "proto/base/utf8.h"
 
