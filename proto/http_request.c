@@ -2,6 +2,7 @@
 #include "proto/http_request.h"
 
 #include "proto/base/clock.h"
+#include "proto/tls_groups.h"
 
 #include <sys/stat.h>
 
@@ -54,6 +55,7 @@ void http_request_reset(CURL *easy, const struct http_call *request)
 	CURL_SET(easy, PROTOCOLS_STR, request->https_only ? "https" : "http,https");
 	CURL_SET(easy, USERAGENT, "quorate/" QUORATE_VERSION);
 	CURL_SET(easy, NOSIGNAL, 1L);
+	CURL_SET(easy, SSL_EC_CURVES, tls_groups_classical());
 	CURL_SET(easy, HTTPHEADER, request->headers);
 	/* With Debian's default, libcurl parses the CA certificates for each connection: 95 ms of
 	 * CPU. */

@@ -138,6 +138,7 @@ static const struct field certificate_fields[] = {
 	{.name = "ocsp", .type = FIELD_OBJECT, .offset = OF(ocsp), .sub = &ocsp_schema, .doc = "What the server sent on revocation."},
 	TEXT(tls_version, 32, "TLS version."),
 	TEXT(cipher, 64, "Cipher suite."),
+	TEXT(group, 64, "Key exchange group."),
 	TEXT(alpn, 255, "Protocol agreed on within TLS."),
 };
 static const struct schema certificate_schema = {.name = "certificate", FIELDS(certificate_fields),

@@ -199,7 +199,7 @@ static void note_history(
 			"%s: its results came from %d %s; the policy asks for up to %lld seats, and %d %s replayed.",
 			re->name, h->domains, PLURAL(h->domains, "place", "places"),
 			(long long)m->quorum.seats, h->seats, PLURAL(h->seats, "is", "are"));
-	if (m->quorum.second_opinion == SECOND_OPINION_ON && !monitor_second_opinion_obstacle(m))
+	if (m->quorum.second_opinion == OPTION_TRUE && !monitor_second_opinion_obstacle(m))
 		cli_note(re->cli,
 			"%s: second opinions are not stored and cannot be replayed; alerts that they "
 			"would have prevented are shown too.",

@@ -16,22 +16,25 @@
 
 static void convert_versions(struct import *im, const char *field, const json_t *value)
 {
-	bool one = false, two = false;
+	bool one = false, two = false, three = false;
 	const json_t *version;
 	size_t i;
 
 	json_array_foreach (value, i, version) {
 		one |= strcmp(value_text(version, "", ""), "HTTP/1.1") == 0;
 		two |= strcmp(value_text(version, "", ""), "HTTP/2.0") == 0;
+		three |= strcmp(value_text(version, "", ""), "HTTP/3.0") == 0;
 	}
-	if (import_is_empty(value) || (one && two))
+	if (three && !one && !two) /* the exporter accepts it only with enable_http3 */
+		import_map(im, field, "request.http_version", json_string("3"));
+	else if (import_is_empty(value) || (one && two))
 		import_report_field(
 			im, IMPORT_MAPPED, field, NULL, "any version of HTTP is accepted");
 	else if (one || two)
 		import_map(im, field, "expect.http_version", json_string(one ? "1.1" : "2"));
 	else
-		import_report_field(
-			im, IMPORT_IMPOSSIBLE, field, NULL, "accepted: HTTP/1.1 or HTTP/2.0");
+		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"accepted: HTTP/1.1, HTTP/2.0 or HTTP/3.0");
 }
 
 static void convert_body_rules(struct import *im, const char *field, const json_t *value)
@@ -220,9 +223,26 @@ static void convert_body(struct import *im, const char *field, const json_t *val
 		import_body(im, field, json_string_value(value));
 }
 
+static bool uses_http3(const struct import *im)
+{
+	return text_same(json_string_value(import_get(im, "request.http_version")), "3");
+}
+
+static void convert_http3(struct import *im, const char *field, const json_t *value)
+{
+	if (import_flag(value) == 1)
+		import_map(im, field, "request.http_version", json_string("3"));
+	else
+		import_report_field(im, IMPORT_MAPPED, field, NULL, "false: checks use TCP");
+}
+
+/* The exporter needs `false` here beside enable_http3. */
 static void convert_http2(struct import *im, const char *field, const json_t *value)
 {
-	if (import_flag(value) == 0)
+	if (uses_http3(im))
+		import_report_field(
+			im, IMPORT_MAPPED, field, NULL, "enable_http3 sets the version");
+	else if (import_flag(value) == 0)
 		import_map(im, field, "request.http_version", json_string("1.1"));
 	else
 		import_report_field(
@@ -306,7 +326,7 @@ static const struct import_field http_fields[] = {
 	IMPORT_IGNORED("skip_resolve_phase_with_proxy"),
 	{.name = "oauth2", .convert = convert_oauth},
 	{.name = "enable_http2", .convert = convert_http2},
-	{.name = "enable_http3", .why = "checks use HTTP/1.1 and HTTP/2"},
+	{.name = "enable_http3", .convert = convert_http3},
 	BLACKBOX_FAMILY,
 	{.name = "body", .convert = convert_body},
 	{.name = "body_file", .why = BLACKBOX_OWN_FILE "; write the body into request.body"},
@@ -317,6 +337,13 @@ void blackbox_http(struct import *im, const json_t *options, const char *target)
 {
 	char *url = url_is_http(target) ? mem_strdup(target) : mem_printf("http://%s", target);
 
+	if (import_flag(json_object_get(options, "enable_http3")) == 1) {
+		char *secure = mem_printf("https://%s", url_after_scheme(url)); /* as it does */
+
+		free(url);
+		url = secure;
+		import_set(im, "request.http_version", json_string("3"));
+	}
 	import_url(im, "target", url);
 	free(url);
 	import_fields(im, options, "http.", http_fields);

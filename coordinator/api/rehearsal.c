@@ -205,7 +205,7 @@ static const char *not_replayed(const struct rehearsing *re)
 {
 	const struct monitor *m = &re->plan->item[0].m;
 
-	if (m->quorum.second_opinion != SECOND_OPINION_ON || monitor_second_opinion_obstacle(m))
+	if (m->quorum.second_opinion != OPTION_TRUE || monitor_second_opinion_obstacle(m))
 		return NULL;
 	return i18n_lookup(api_catalog(re->r),
 		"Second opinions cannot be replayed; alerts that they would have prevented are counted too.");

@@ -8,6 +8,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/tls_groups.h"
 
 #include <arpa/inet.h>
 #include <event2/buffer.h>
@@ -125,6 +126,8 @@ struct bufferevent *handover_client(struct loop *loop)
 	SSL_CTX *context = SSL_CTX_new(TLS_client_method());
 
 	ensure(context && SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) == 1);
+	if (tls_groups_classical())
+		(void)SSL_CTX_set1_groups_list(context, tls_groups_classical());
 	SSL *ssl = SSL_new(context);
 	SSL_CTX_free(context);
 	ensure(ssl && SSL_set_alpn_protos(ssl, alpn, sizeof(alpn) - 1) == 0);

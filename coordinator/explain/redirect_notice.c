@@ -99,6 +99,22 @@ static json_t *left_address(const struct monitor *m, const json_t *finding)
 			option, host));
 }
 
+static json_t *left_quic(const struct monitor *m, const json_t *finding)
+{
+	const json_t *hops = json_object_get(finding, "hops");
+	const char *first = end_of(json_array_get(hops, 0)).url,
+		   *last = end_of(json_array_get(hops, json_array_size(hops) - 1)).url;
+	char host[URL_HOST_SIZE];
+
+	if (!first || !last || redirects_use_quic(m, first, last))
+		return NULL;
+	url_host(last, host);
+	return json_pack("{s:s, s:s, s:o}", "host", host, "option", "http_version", "words",
+		json_sprintf(tr("only the redirect uses HTTP/3, and the page of %s comes over TCP; "
+				"to check that page over HTTP/3, make the final URL the target"),
+			host));
+}
+
 /* Sets the member NAME of OUT to the first notice that FIND returns for a finding that counts. */
 static void add_first(json_t *out, const char *name, const struct monitor *m,
 	const json_t *findings, json_t *(*find)(const struct monitor *m, const json_t *finding))
@@ -122,6 +138,8 @@ void redirect_notice_add(json_t *out, const struct monitor *m, const json_t *fin
 	add_first(out, "left_address", m, findings, left_address);
 	if (m->type != CHECK_HTTP || m->expect->follow <= 0)
 		return;
+	if (m->request->http_version == HTTP_3)
+		add_first(out, "left_address", m, findings, left_quic);
 	add_first(out, "foreign_redirect", m, findings, foreign);
 	add_first(out, "insecure_redirect", m, findings, insecure);
 }

@@ -15,7 +15,7 @@
 /*
  * Sets "foreign_redirect" in OUT, unless the options of M show that the
  * redirect is intended. Sets "insecure_redirect" if a redirect from https to http was followed.
- * Sets "left_address" if one has led away from the address that M chose.
+ * Sets "left_address" if one has led away from the address that M chose, or from HTTP/3.
  * FINDINGS are the votes of an explanation, or the results of a trial.
  */
 void redirect_notice_add(json_t *out, const struct monitor *m, const json_t *findings);

@@ -469,6 +469,8 @@ const struct translation catalog_ja[] = {
 		"別のサイトにリダイレクトされるため、%s のページがチェックされます。意図どおりであれば、リダイレクト先のホストを expect.foreign_hosts に指定してください"},
 	{"the target redirects from https to plain http at %s, where others can read and change the traffic; to count that as an outage, turn off expect.allow_downgrade",
 		"%s で https から http にリダイレクトされるため、通信を第三者が読んだり改ざんしたりできます。停止として扱うには、expect.allow_downgrade を無効にしてください"},
+	{"only the redirect uses HTTP/3, and the page of %s comes over TCP; to check that page over HTTP/3, make the final URL the target",
+		"HTTP/3 が使われるのはリダイレクトまでで、%s のページは TCP で取得しています。そのページを HTTP/3 でチェックするには、最終的な URL を対象にしてください"},
 	{"request.%s applies only to the redirect, and the page of %s comes from another address; to check that page with the option, make the final URL the target",
 		"request.%s はリダイレクトにだけ適用され、%s のページは別のアドレスから取得されます。そのページにも適用するには、最終的な URL を監視対象にしてください"},
 	{"an outage would no longer wake anybody, because no route leads it to a pager, a phone or a push channel; check its service and labels, and the routes",
@@ -571,6 +573,8 @@ const struct translation catalog_ja[] = {
 		"ping の許可方法は、プローブのホストの 'sudo quorate-probe doctor' で確認できます"},
 	{"add '%.40s: http://HOST:PORT' to 'proxies' in probe.yml, and reload the probe",
 		"probe.yml の 'proxies' に '%.40s: http://HOST:PORT' を追加して再読み込みしてください"},
+	{"install the static probe, which has HTTP/3; in Ansible, set quorate_probe_install: static",
+		"HTTP/3 に対応した静的リンク版のプローブをインストールしてください。Ansible では quorate_probe_install: static を設定します"},
 	{"install the package quorate-browser on the probe's host",
 		"プローブのホストに quorate-browser をインストールしてください"},
 	{"%s%.32s (%.24s) %.48s", "%s%.32s（%.24s）%s"},
@@ -586,6 +590,10 @@ const struct translation catalog_ja[] = {
 	{"may not connect to port %d", "はポート %d が不許可"},
 	{"knows no proxy '%.60s'", "にプロキシ '%.60s' なし"},
 	{"has no program '%.64s'", "にプログラム '%.64s' なし"},
+	{"has no HTTP/3", "は HTTP/3 に未対応"},
+	{"HTTP/3 always has TLS; accepted with an https:// target", "HTTP/3 は常に TLS を使います。対象が https:// の場合に指定できます"},
+	{"HTTP/3 cannot pass a proxy; accepted: only one of the two", "HTTP/3 はプロキシを経由できません。どちらか一方だけを指定してください"},
+	{"is impossible, since request.http_version is 3", "request.http_version が 3 のため、満たすことができません"},
 	{"has no browser (package quorate-browser)", "に quorate-browser なし"},
 
 	/* proto/monitor/browser_rules.c */

@@ -16,6 +16,10 @@ const struct stored_field *stored_fields(void)
 		{STORE_MONITOR, "expect.working_hosts", SINCE_0_11_0},
 		{STORE_PROBE, "announced.other_hosts", SINCE_ANY},
 		{STORE_ALERT_KIND, "monitor.other_hosts", SINCE_ANY},
+		{STORE_MONITOR, "request.post_quantum", SINCE_0_11_0},
+		{STORE_PROBE, "announced.post_quantum", SINCE_ANY},
+		{STORE_MONITOR, "request.http_version=3", SINCE_0_11_0},
+		{STORE_PROBE, "announced.http3", SINCE_ANY},
 		{STORE_MUTE, "own_side", SINCE_ANY},
 		{0},
 	};

@@ -29,7 +29,7 @@ static const struct phrase {
 	PHRASE(",\"transfer_us\":"), PHRASE(",\"total_us\":"), PHRASE(",\"address\":\""), PHRASE(",\"status\":"),
 	PHRASE(",\"bytes\":"), PHRASE(",\"decoded_bytes\":"), PHRASE(",\"certificate\":"), PHRASE(",\"issuer\":\""), PHRASE(",\"names\":\""),
 	PHRASE(",\"not_before\":\""), PHRASE(",\"not_after\":\""), PHRASE(",\"key_type\":\""), PHRASE(",\"key_bits\":"),
-	PHRASE(",\"signature\":\""), PHRASE(",\"tls_version\":\""), PHRASE(",\"cipher\":\""), PHRASE(",\"loop_lag_us\":"),
+	PHRASE(",\"signature\":\""), PHRASE(",\"tls_version\":\""), PHRASE(",\"cipher\":\""), PHRASE(",\"group\":\""), PHRASE(",\"loop_lag_us\":"),
 	// clang-format on
 };
 #define N_PHRASES    ARRAY_LEN(phrases)

@@ -95,7 +95,7 @@ struct certificate {
 	struct list chain; /* of struct chained: the first CERT_CHAIN_MAX of them, the server's own
 			      one first */
 	struct ocsp_facts ocsp;
-	char *tls_version, *cipher, *alpn; /* of the connection */
+	char *tls_version, *cipher, *group, *alpn; /* of the connection */
 };
 
 /* Returns the earliest expiry of the certificate and its chain. UNSET: no certificate was seen. */

@@ -264,9 +264,11 @@ static void print_chain(struct check_command *o, const struct certificate *c)
 static void print_connection(struct check_command *o, const struct certificate *c)
 {
 	char update_time[TIME_TEXT_SIZE];
-	char *text = mem_printf("%s%s%s%s%s", c->tls_version ? c->tls_version : "",
-		c->cipher ? ", " : "", c->cipher ? c->cipher : "", c->alpn ? ", " : "",
-		c->alpn ? c->alpn : "");
+	char *text = mem_strdup(c->tls_version ? c->tls_version : "");
+	const char *const agreed[] = {c->cipher, c->group, c->alpn};
+	for (size_t i = 0; i < ARRAY_LEN(agreed); i++)
+		if (agreed[i])
+			mem_append(&text, ", %s", agreed[i]);
 	if (c->ocsp.status >= 0 && c->ocsp.this_update_wall_ms != UNSET) {
 		char *ocsp = mem_printf("%s, said on %.10s", ocsp_status_names[c->ocsp.status],
 			time_format(c->ocsp.this_update_wall_ms, update_time));

@@ -16,6 +16,7 @@
 #include "proto/link/thin_stream.h"
 #include "proto/policy.h"
 #include "proto/proxy/proxy.h"
+#include "proto/tls_groups.h"
 #include "proto/tls_owner.h"
 
 #include <netinet/in.h>
@@ -104,6 +105,7 @@ static void set_trust(CURL *easy, const struct door_address *c)
 	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, verify);
 	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, verify ? 2L : 0L);
 	curl_easy_setopt(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_3);
+	curl_easy_setopt(easy, CURLOPT_SSL_EC_CURVES, tls_groups_classical());
 	/* Each connection must prove who the coordinator is. */
 	curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
 }

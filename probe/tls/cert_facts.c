@@ -196,7 +196,8 @@ void cert_facts(X509 *leaf, STACK_OF(X509) * sent, struct certificate *out)
 #define TEXTS(c)                                                                                   \
 	{                                                                                          \
 		&(c)->subject, &(c)->issuer, &(c)->names, &(c)->key_type, &(c)->signature,         \
-			&(c)->tls_version, &(c)->cipher, &(c)->alpn, &(c)->chain_ends_with         \
+			&(c)->tls_version, &(c)->cipher, &(c)->group, &(c)->alpn,                  \
+			&(c)->chain_ends_with                                                      \
 	}
 
 void cert_facts_copy(const struct certificate *from, struct certificate *to)

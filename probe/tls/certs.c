@@ -24,7 +24,7 @@ struct certs {
 	int64_t clock_offset_ms;
 	struct cert_cache *cache;
 	struct crl_cache *crls;
-	SSL_CTX *shared[TLS_VERSION_1_2 + 1]; /* see certs_shared_context() */
+	SSL_CTX *shared[2 * (TLS_VERSION_1_2 + 1)]; /* see certs_shared_context() */
 };
 
 /* ---- the store */
@@ -356,8 +356,9 @@ void certs_verify_connection(struct certs *certs, SSL *ssl, struct cert_check *c
 	SSL_set_verify(ssl, check->verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);
 }
 
-SSL_CTX **certs_shared_context(struct certs *certs, int oldest_version)
+SSL_CTX **certs_shared_context(struct certs *certs, const struct cert_check *check)
 {
-	ensure(oldest_version >= 0 && (size_t)oldest_version < ARRAY_LEN(certs->shared));
-	return &certs->shared[oldest_version];
+	size_t i = 2 * (size_t)check->oldest_version + check->post_quantum;
+	ensure(i < ARRAY_LEN(certs->shared));
+	return &certs->shared[i];
 }

@@ -17,9 +17,9 @@ void certs_set_callbacks(SSL_CTX *ctx);
  * on SSL alone. */
 void certs_verify_context(struct certs *certs, SSL_CTX *ctx, struct cert_check *check);
 void certs_verify_connection(struct certs *certs, SSL *ssl, struct cert_check *check);
-/* The place of the context that all connections with this OLDEST_VERSION share. It holds NULL at
- * first; CERTS frees it. */
-SSL_CTX **certs_shared_context(struct certs *certs, int oldest_version);
+/* The place of the context that all connections share which offer the same as CHECK. It holds
+ * NULL at first; CERTS frees it. */
+SSL_CTX **certs_shared_context(struct certs *certs, const struct cert_check *check);
 
 /* ---- cert_failure.c */
 

@@ -5,6 +5,8 @@
 #include "probe/tls/certs_internal.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "proto/monitor/monitor.h"
+#include "proto/tls_groups.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -12,6 +14,9 @@
 
 /* Level 3 would reject RSA keys of 2,048 bits, which most sites have. */
 #define SECURITY_LEVEL_MAX 2
+
+#define POST_QUANTUM_KEY_BYTES 1216   /* of X25519MLKEM768 */
+#define RESERVED_EXTENSION     0x4a4a /* never gets a meaning (RFC 8701) */
 
 /* TLS 1.2 is the minimum, as in browsers, unless the monitor expects an older version. */
 static int oldest_version(const struct tls_versions *expected)
@@ -22,12 +27,27 @@ static int oldest_version(const struct tls_versions *expected)
 	return only_old ? TLS_VERSION_1_0 : TLS_VERSION_1_2;
 }
 
+/* Checks of what browsers visit must fail where browsers do. Other clients send a small ClientHello. */
+static bool is_post_quantum(const struct monitor *m)
+{
+	char host[MONITOR_HOST_SIZE];
+	int port;
+	if (m->request->post_quantum != OPTION_UNSET)
+		return m->request->post_quantum == OPTION_TRUE;
+	if (m->type != CHECK_TLS)
+		return m->type == CHECK_HTTP || m->type == CHECK_REDIRECT ||
+		       m->type == CHECK_JOURNEY || m->type == CHECK_WEBSOCKET;
+	monitor_destination(m, host, &port);
+	return port == 443;
+}
+
 void tls_setup_init(
 	struct cert_check *check, const struct monitor *m, const char *host, bool with_identity)
 {
 	cert_check_init(check, host, m->request->verify);
 	check->identity = with_identity ? m->request->client_certificate.value : NULL;
 	check->oldest_version = oldest_version(&m->expect->tls_version);
+	check->post_quantum = is_post_quantum(m);
 	check->has_version_option = m->type != CHECK_DNS && m->type != CHECK_REGISTRATION;
 	check->alpn = m->request->alpn.n > 0 ? &m->request->alpn : NULL;
 }
@@ -48,10 +68,33 @@ static void use_default_ciphers(SSL_CTX *ctx)
 		wanted = sk_SSL_CIPHER_dup(SSL_CTX_get_ciphers(ctx));
 }
 
+static int add_padding(SSL *ssl UNUSED, unsigned type UNUSED, unsigned context UNUSED,
+	const unsigned char **data, size_t *n, X509 *cert UNUSED, size_t depth UNUSED,
+	int *alert UNUSED, void *arg UNUSED)
+{
+	static const unsigned char padding[POST_QUANTUM_KEY_BYTES];
+	*data = padding;
+	*n = sizeof(padding);
+	return 1;
+}
+
+/* An OpenSSL without the post-quantum key reaches the same size with an extension that servers must
+ * ignore. Otherwise the probes of a mixed fleet would disagree. */
+static void set_key_exchange(SSL_CTX *ctx, bool post_quantum)
+{
+	const char *groups = post_quantum ? tls_groups_post_quantum() : tls_groups_classical();
+	if (groups != NULL)
+		(void)SSL_CTX_set1_groups_list(ctx, groups);
+	else if (post_quantum)
+		(void)SSL_CTX_add_custom_ext(ctx, RESERVED_EXTENSION, SSL_EXT_CLIENT_HELLO,
+			add_padding, NULL, NULL, NULL, NULL);
+}
+
 /* Sets every value in which libcurl's contexts, OpenSSL's defaults and the host's openssl.cnf could
  * differ. */
-static void configure(SSL_CTX *ctx, int oldest)
+static void configure(SSL_CTX *ctx, const struct cert_check *check)
 {
+	int oldest = check->oldest_version;
 	SSL_CTX_set_min_proto_version(ctx, TLS1_VERSION + oldest);
 	SSL_CTX_set_max_proto_version(ctx, 0);
 	/* The versions before TLS 1.2 sign with MD5 and SHA-1, which only level 0 permits. */
@@ -60,6 +103,7 @@ static void configure(SSL_CTX *ctx, int oldest)
 	else if (SSL_CTX_get_security_level(ctx) > SECURITY_LEVEL_MAX)
 		SSL_CTX_set_security_level(ctx, SECURITY_LEVEL_MAX);
 	use_default_ciphers(ctx);
+	set_key_exchange(ctx, check->post_quantum);
 	/*
 	 * SSL_OP_ALL pads a ClientHello of 256 to 511 bytes, on which some load balancers hang (RFC
 	 * 7685). Servers without RFC 5746 are old, not down: browsers open them, and OpenSSL never
@@ -76,7 +120,7 @@ static void configure(SSL_CTX *ctx, int oldest)
 
 void tls_setup_attach(struct certs *certs, SSL_CTX *ctx, struct cert_check *check)
 {
-	configure(ctx, check->oldest_version);
+	configure(ctx, check);
 	certs_set_callbacks(ctx);
 	certs_verify_context(certs, ctx, check);
 }
@@ -121,11 +165,11 @@ static void set_alpn(SSL *ssl, const struct strings *names)
 
 SSL *tls_setup_client(struct certs *certs, struct cert_check *check)
 {
-	SSL_CTX **ctx = certs_shared_context(certs, check->oldest_version);
+	SSL_CTX **ctx = certs_shared_context(certs, check);
 	if (*ctx == NULL) {
 		*ctx = SSL_CTX_new(TLS_client_method());
 		ensure(*ctx != NULL);
-		configure(*ctx, check->oldest_version);
+		configure(*ctx, check);
 		certs_set_callbacks(*ctx);
 	}
 	SSL *ssl = SSL_new(*ctx);
@@ -147,6 +191,7 @@ void tls_setup_established(struct cert_check *check, SSL *ssl)
 	SSL_set_options(ssl, SSL_OP_IGNORE_UNEXPECTED_EOF);
 	mem_set(&check->facts.tls_version, SSL_get_version(ssl));
 	mem_set(&check->facts.cipher, SSL_get_cipher_name(ssl));
+	mem_set(&check->facts.group, SSL_group_to_name(ssl, (int)SSL_get_negotiated_group(ssl)));
 	SSL_get0_alpn_selected(ssl, &alpn, &n_alpn);
 	if (n_alpn == 0)
 		return;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The TLS client of all check types: protocol versions, ciphers, workarounds for old servers, SNI,
+ * The TLS client of all check types: protocol versions, ciphers, groups, workarounds for old servers, SNI,
  * ALPN and the end of the stream are decided here, for libcurl's connections and for the others
  * alike.
  *
@@ -33,7 +33,7 @@ void tls_setup_reuse(struct certs *certs, const SSL *ssl, struct cert_check *che
 /* Returns a connection in the connect state and without a BIO. The caller frees it with
  * SSL_free(). */
 SSL *tls_setup_client(struct certs *certs, struct cert_check *check);
-/* To be called after a successful handshake. Adds version, cipher and ALPN to CHECK's facts. */
+/* To be called after a successful handshake. Adds version, cipher, group and ALPN to CHECK's facts. */
 void tls_setup_established(struct cert_check *check, SSL *ssl);
 
 #endif

@@ -139,6 +139,7 @@ static void check_unused_tls_options(
 	} of_tls[] = {
 		{m->request->server_name != NULL, "request.server_name"},
 		{m->request->alpn.n > 0, "request.alpn"},
+		{m->request->post_quantum != OPTION_UNSET, "request.post_quantum"},
 		{m->expect->certificate_days.warning_days != UNSET ||
 				m->expect->certificate_days.critical_days != UNSET,
 			"expect.certificate_days"},

@@ -154,6 +154,9 @@ static void check_transport(const struct monitor *m, const char *path, struct pr
 	if (!monitor_uses_tls(m) && (days->warning_days != UNSET || days->critical_days != UNSET))
 		problems_add_at(problems, path, "expect.certificate_days",
 			"there is no TLS; accepted with request.transport tls or https");
+	if (!monitor_uses_tls(m) && r->post_quantum != OPTION_UNSET)
+		problems_add_at(problems, path, "request.post_quantum",
+			"there is no TLS; accepted with request.transport tls or https");
 }
 
 /* ---- the whole monitor */

@@ -71,7 +71,8 @@ static void drop_tls(json_t *complete, const json_t *own)
 {
 	static const char *const about_tls[][2] = {{"request", "server_name"}, {"request", "alpn"},
 		{"expect", "certificate_days"}, {"expect", "tls_version"}, {"expect", "issuer"},
-		{"expect", "fingerprint"}, {"request", "client_certificate"}};
+		{"expect", "fingerprint"}, {"request", "client_certificate"},
+		{"request", "post_quantum"}};
 
 	for (size_t i = 0; i < ARRAY_LEN(about_tls); i++)
 		if (!json_object_get(json_object_get(own, about_tls[i][0]), about_tls[i][1]))

@@ -9,7 +9,7 @@
 #define WITNESS_INTERVAL_MS 60000 /* how often the coordinator says again what it knows */
 #define CONFIRM_MAX_MS      60000 /* from the first to the last round of a burst */
 
-extern const struct field_custom status_custom, down_custom, up_custom, second_opinion_custom,
+extern const struct field_custom status_custom, down_custom, up_custom, optional_bool_custom,
 	follow_custom;
 
 /* Of HTTP; monitor_http.c */

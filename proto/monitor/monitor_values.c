@@ -189,31 +189,31 @@ const struct field_custom up_custom = {
 	.json_schema = SHARE_SCHEMA("\"auto\", \"majority\""),
 };
 
-/* ---- quorum.second_opinion: neither value is the default */
+/* ---- a boolean of which neither value is the default */
 
-static int second_opinion_decode(const json_t *in, void *out, const char **why)
+static int optional_bool_decode(const json_t *in, void *out, const char **why)
 {
 	*why = "true or false";
-	*(int *)out = json_is_true(in) ? SECOND_OPINION_ON : SECOND_OPINION_OFF;
+	*(int *)out = json_is_true(in) ? OPTION_TRUE : OPTION_FALSE;
 	return json_is_boolean(in) ? 0 : -1;
 }
 
-static json_t *second_opinion_encode(const void *in)
+static json_t *optional_bool_encode(const void *in)
 {
 	int option = *(const int *)in;
 
-	return option == SECOND_OPINION_AUTO ? NULL : json_boolean(option == SECOND_OPINION_ON);
+	return option == OPTION_UNSET ? NULL : json_boolean(option == OPTION_TRUE);
 }
 
-static void second_opinion_unset(void *out)
+static void optional_bool_unset(void *out)
 {
-	*(int *)out = SECOND_OPINION_AUTO;
+	*(int *)out = OPTION_UNSET;
 }
 
-const struct field_custom second_opinion_custom = {
-	.decode = second_opinion_decode,
-	.encode = second_opinion_encode,
-	.unset = second_opinion_unset,
+const struct field_custom optional_bool_custom = {
+	.decode = optional_bool_decode,
+	.encode = optional_bool_encode,
+	.unset = optional_bool_unset,
 	.json_schema = "{\"type\": \"boolean\"}",
 };
 

@@ -228,7 +228,7 @@ void monitor_warn_of_check(const struct monitor *m, const char *path, struct pro
 		warn_of_family(monitor_at_host(m, i, &room), path, warnings);
 	if (check_traits(m->type)->target == TARGET_URL)
 		warn_of_url(m, path, warnings);
-	if (m->quorum.second_opinion == SECOND_OPINION_ON)
+	if (m->quorum.second_opinion == OPTION_TRUE)
 		warn_of_second_opinion(m, path, warnings);
 	if (m->type == CHECK_TCP)
 		monitor_warn_of_dialogue(m, path, warnings);

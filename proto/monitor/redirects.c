@@ -38,6 +38,12 @@ int redirects_connect_port(const struct monitor *m, const char *url)
 	return is_upgrade && chosen == HTTP_PORT ? HTTPS_PORT : 0;
 }
 
+bool redirects_use_quic(const struct monitor *m, const char *target, const char *url)
+{
+	return m->request->http_version == HTTP_3 && url_is_https(url) &&
+	       have_same_host(target, url) && port_of(target) == port_of(url);
+}
+
 bool redirects_left_address(
 	const struct monitor *m, struct redirect_end first, struct redirect_end last)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Where an address that a monitor has chosen still applies after a redirect. */
+/* Where an address or a transport that a monitor has chosen still applies after a redirect. */
 #ifndef QUORATE_MONITOR_REDIRECTS_H
 #define QUORATE_MONITOR_REDIRECTS_H
 
@@ -11,6 +11,10 @@
  * also applies to https://HOST, with port 443. Any other origin may be served elsewhere.
  */
 int redirects_connect_port(const struct monitor *m, const char *url);
+
+/* Whether M requests URL by HTTP/3. That holds for the origin of TARGET, because others need not
+ * offer it. */
+bool redirects_use_quic(const struct monitor *m, const char *target, const char *url);
 
 /* The first or last request of a check. The address may have a port. Both members may be NULL. */
 struct redirect_end {

@@ -40,10 +40,11 @@ static const struct {
 static const struct {
 	const char *path, *help;
 } negated[] = {
-	{"request.compression", "http: request no compressed body"},
-	{"request.cookies", "http, redirect: keep no cookies between redirects"},
-	{"expect.follow", "http: follow no redirects; a redirect is then up"},
-	{"expect.allow_downgrade", "http: a redirect from https to http is down"},
+	{"request.compression", "request no compressed body"},
+	{"request.cookies", "keep no cookies between redirects"},
+	{"request.post_quantum", "send a small TLS ClientHello, for an old appliance"},
+	{"expect.follow", "follow no redirects; a redirect is then up"},
+	{"expect.allow_downgrade", "a redirect from https to http is down"},
 };
 
 /* ---- from fields to options */
@@ -253,12 +254,15 @@ static void add_row(struct monitor_options *o, const struct field *f, const stru
 	append_row(o, row);
 	for (size_t i = 0; i < ARRAY_LEN(negated); i++)
 		if (strcmp(negated[i].path, path) == 0)
-			append_row(o, (struct row){.field = f,
-					      .variants = variants,
-					      .path = mem_strdup(path),
-					      .name = mem_printf("no-%s", row.name),
-					      .help = mem_strdup(negated[i].help),
-					      .turns_off = true});
+			append_row(o,
+				(struct row){.field = f,
+					.variants = variants,
+					.path = mem_strdup(path),
+					.name = mem_printf("no-%s", row.name),
+					/* after the same list of types */
+					.help = mem_printf("%.*s: %s", (int)strcspn(row.help, ":"),
+						row.help, negated[i].help),
+					.turns_off = true});
 }
 
 static void add_fields(struct monitor_options *o, const struct schema *schema,

@@ -12,7 +12,7 @@ PACKAGES_apprise := apprise
 PACKAGES_node := nodejs
 PACKAGES_spreadsheet := gnumeric
 
-.PHONY: e2e released cluster mutants cluster-mutants
+.PHONY: e2e http3-libraries released cluster mutants cluster-mutants
 
 # Each test declares its needs, and tests/e2e/needs.py has the targets that provide them.
 RUN_E2E = BUILD=$(BUILD) WEB=$(WEB) $(PYTHON) tests/e2e/run.py
@@ -25,6 +25,10 @@ $(BUILD)/tests/e2e/quorate-coordinator: $(call obj,coordinator/main.c tests/e2e/
 	$(call link,$^ $(USE_SHARED))
 $(BUILD)/tests/e2e/decode_results: $(BUILD)/obj/tests/e2e/decode_results.o $(call lib,proto)
 	$(call link,$^)
+
+http3-libraries:
+	$(Q)SYSROOT_NAME=http3 SYSROOT_SUITE=trixie sh packaging/debian/sysroot.sh $$(dpkg --print-architecture) \
+		$(addsuffix /trixie-backports,libcurl4t64 libngtcp2-16 libnghttp3-9) nginx libasan8 libubsan1
 
 released: | build/deps/build
 	+$(Q)MAKE="$(MAKE)" sh tests/systems/released.sh

@@ -124,6 +124,7 @@ class World:
         self.ca = write(lab.file("pki", "ca.pem"), pki.pem(self.root))
         self.env = {**lab.env, "SSL_CERT_FILE": self.ca, "CURL_CA_BUNDLE": self.ca}
         self.conf: Json = {"state_dir": lab.dir, "allow": ALLOW, "per_destination": 1000, "per_second": 1000}
+        self.program = PROGRAM  # the probe of check()
         self.records = [f"* A {ALIVE}"]  # lines of the zone file
         self.faults: dict[str, Fault] = {}
         self.paths: dict[str, Rule] = {}  # by their far addresses
@@ -189,7 +190,7 @@ class World:
         check_tcp = os.path.join(plugins(self.lab, "check_tcp"), "check_tcp")
         self.conf.setdefault("programs", []).append({"name": "tcp", "command": [check_tcp, "-H", "{address}", "-p", "80", "-t", "60"]})
         if browser:
-            self._trust_in_chromium()
+            self.trust_in_chromium()
             self.conf["browser_socket"] = BrowserSocket(self.lab).path
         return self
 
@@ -198,7 +199,7 @@ class World:
         """The results of MONITORS, in their order, from one `quorate-probe check`. WORDS are more of its arguments, and CONF
         overrides keys of the probe's configuration. Any thread may call it."""
         named = [{"timeout": "60s" if monitor.get("type") == "browser" else f"{PATIENT_S}s", **monitor, "name": str(i)} for i, monitor in enumerate(monitors)]
-        argv = [PROGRAM, "check", "-c", self.temporary(json.dumps({**self.conf, **conf})), "-f", "-", "-o", "ndjson",
+        argv = [self.program, "check", "-c", self.temporary(json.dumps({**self.conf, **conf})), "-f", "-", "-o", "ndjson",
                 "--concurrency", str(len(named)), *words]
         done = self.execute(argv, json.dumps({"monitors": named}), 300)
         results = {result["name"]: result for result in map(json.loads, done.stdout.splitlines())}
@@ -295,7 +296,7 @@ class World:
         self.squid = Squid(self.lab, [443], "probe", "password", first=rules).start()
         self.conf.setdefault("proxies", {})["squid"] = f"http://proxy.{ZONE}:{self.squid.port}"
 
-    def _trust_in_chromium(self) -> None:
+    def trust_in_chromium(self) -> None:
         """Installs the CA as quorate-browser(8) describes it."""
         run("mount", "-t", "tmpfs", "tmpfs", "/etc/chromium")
         self.lab.closers.append(lambda: run("umount", "--lazy", "/etc/chromium"))

@@ -45,6 +45,7 @@ NEEDS = {
     "monitoring": Need("Prometheus and etcd", "build/deps/peers-monitoring", "build/peers-monitoring/bin/prometheus"),
     "exporter": Need("blackbox_exporter", "build/deps/peers-exporter", "build/peers-exporter/bin/prometheus-blackbox-exporter"),
     "quic": Need("Caddy", "build/deps/peers-quic", "build/peers-quic/bin/caddy"),
+    "http3": Need("Debian 13's OpenSSL and nginx, and a libcurl with HTTP/3", "http3-libraries", "build/deb/sysroot-http3/.done"),
     "apache": Need("Apache", "build/deps/peers-apache", "build/peers-apache/bin/apache2"),
     "traefik": Need("Traefik, which micromamba installs", "build/traefik/bin/traefik", "build/traefik/bin/traefik"),
     "acme": Need("Pebble", "build/deps/peers-acme", "build/peers-acme/bin/pebble"),

@@ -66,6 +66,8 @@ class Sites(World):
         self.site("misnamed", certificate=self.certificate([OTHER_NAME]))
         self.site("tls12", tls="ssl_protocols TLSv1.2;")
         self.site("tls11", tls="ssl_protocols TLSv1.1; ssl_ciphers DEFAULT:@SECLEVEL=0;")
+        self.site("narrow")
+        self._narrow = self.addresses[-1]
         self.scripted("upgrading", self._greet_and_start_tls)
         self.name("slow", ALIVE, fault=Fault(delay_s=DELAY_S))
         self.name("slower", ALIVE, fault=Fault(delay_s=4))
@@ -103,7 +105,8 @@ class Sites(World):
             self.site(label)
             rules += f"ip daddr {self.addresses[-1]} {packets} meta mark set 1\n"
         return (f"table ip options {{\n chain out {{\n type filter hook output priority 0\n{rules}}}\n"
-                "chain in {\n type filter hook input priority 0\n meta mark 1 reject with icmp type admin-prohibited\n}\n}\n")
+                "chain in {\n type filter hook input priority 0\n meta mark 1 reject with icmp type admin-prohibited\n"
+                f" ip daddr {self._narrow} meta length > 1420 meta l4proto tcp reject with tcp reset\n}}\n}}\n")
 
     def _fronts(self) -> str:
         """Adds sites behind HAProxy, which rejects a client during the handshake as nginx does not, and returns their sections."""

@@ -63,6 +63,7 @@ SECURITY = [
     Row("request.server_name", OTHER_NAME, "tls.alert", "ok", "sni", traits=TLS, skip=["dns+https"]),  # which rejects the option
     Row("request.alpn", ["imap"], "ok", "tls.alpn", traits=TLS),
     Row("request.alpn", ["h2"], {"certificate.alpn": None}, {"certificate.alpn": "h2"}, only=["tls"]),
+    Row("request.post_quantum", True, "ok", FAILS, "narrow", instead={"request.post_quantum": False}, traits=TLS),
     Row("request.tls", True, "ok", "tls.not_tls", only=["tcp", "grpc"]),
     Row("request.starttls", "postgres", "ok", "tls.starttls_unexpected", only=["tcp", "tls"]),  # test_starttls.py has servers that agree
     Row("expect.tls_version.min", "TLSv1.3", "ok", "tls.version", "tls12", traits=TLS),

@@ -88,7 +88,7 @@ struct world {
 	enum hardship hardship;
 	struct part part;     /* for PARTIAL */
 	int interval_minutes; /* at most 10; 0: the default */
-	enum second_opinion_option second_opinion;
+	enum optional_bool second_opinion;
 	int64_t after_ms;   /* alert.after */
 	bool liar;          /* a probe says the opposite of what it sees */
 	bool no_quarantine; /* probes are not put into quarantine as by the coordinator */

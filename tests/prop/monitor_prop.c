@@ -117,8 +117,8 @@ static void fill_custom(const struct field *f, void *out)
 	} else if (f->custom == &click_custom) {
 		struct click *click = out;
 		*(luck(2) ? &click->text : &click->selector) = luck_text(NAME_LETTERS, 1, 50);
-	} else if (f->custom == &second_opinion_custom) {
-		*(int *)out = (int)luck_between(SECOND_OPINION_AUTO, SECOND_OPINION_ON);
+	} else if (f->custom == &optional_bool_custom) {
+		*(int *)out = (int)luck_between(OPTION_UNSET, OPTION_TRUE);
 	} else if (f->custom == &reason_custom) {
 		*(int *)out = (int)luck(REASON_COUNT);
 	} else {
@@ -487,6 +487,7 @@ static void obey_dialogue(struct list *dialogue, bool *tls)
 
 static void forget_tls(struct monitor *m)
 {
+	m->request->post_quantum = OPTION_UNSET;
 	mem_set(&m->request->server_name, NULL);
 	for (size_t i = 0; i < m->request->alpn.n; i++)
 		free(m->request->alpn.item[i]);
@@ -540,8 +541,10 @@ static void obey_dns(struct monitor *m)
 		m->request->transport %= TRANSPORT_TLS;
 	if (m->request->transport != TRANSPORT_TLS)
 		mem_set(&m->request->server_name, NULL);
-	if (!monitor_uses_tls(m))
+	if (!monitor_uses_tls(m)) {
 		e->certificate_days.warning_days = e->certificate_days.critical_days = UNSET;
+		m->request->post_quantum = OPTION_UNSET;
+	}
 	m->request->record = RECORD_TXT; /* takes any answer */
 	order(&e->ttl.min_ms, &e->ttl.max_ms);
 }

@@ -16,6 +16,12 @@ static const struct {
 		"  timeout: 5s\n  service: j\n  expect:\n    follow: 10\n    allow_downgrade: true\n  request:\n    "
 		"cookies: true\n",
 		{"blackbox_exporter: 1 found, 1 written\n"}},
+	/* With HTTP/3, the exporter changes the scheme, and needs enable_http2: false. */
+	{MODULE("http://shop.example.com/",
+		 "{prober: http, http: {enable_http3: true, enable_http2: false, valid_http_versions: [HTTP/3.0], follow_redirects: false}}"),
+		"monitors:\n- name: http://shop.example.com/\n  http: https://shop.example.com/\n  service: j\n"
+		"  request:\n    http_version: '3'\n  expect:\n    status: [2xx]\n",
+		{"http.enable_http3 -> request.http_version"}},
 	/* 2xx is what the exporter wants, also of an answer that is no redirect. */
 	{MODULE("shop.example.com", "{prober: http, http: {follow_redirects: false, method: POST, "
 				    "body: '{}', headers: {Host: "

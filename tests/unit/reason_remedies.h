@@ -5,6 +5,10 @@
 
 #include "quorate/reason.h"
 
+#define IF_LARGE_HELLO                                                                             \
+	". If the check passes with request.post_quantum: false, the server or its path cannot "   \
+	"take a large ClientHello, and browsers fail too"
+
 // clang-format off
 static const char *const reason_remedies[REASON_COUNT] = {
 	[REASON_DNS_NXDOMAIN] = "Check the spelling, the DNS record, and whether the domain has expired. A private name needs a probe that uses your own name servers. If the name must not exist, set expect.rcode: [NXDOMAIN]",
@@ -21,17 +25,20 @@ static const char *const reason_remedies[REASON_COUNT] = {
 	[REASON_L3_PROHIBITED] = "Allow the probes in the firewall that the alert names. 'quorate probe list' shows their addresses",
 	[REASON_L3_NO_REPLY] = "The host is down, or a firewall drops pings, as many cloud providers do by default. Allow ICMP, or check a TCP port instead",
 	[REASON_L3_LOSS] = "Compare the regions with 'quorate monitor regions NAME'. Loss from all of them is near the target",
+	[REASON_UDP_REFUSED] = "Check that the service is running. For HTTP/3, the server must listen for QUIC, as with 'listen 443 quic' in nginx",
+	[REASON_UDP_NO_ANSWER] = "The host is down, a firewall drops UDP, or the service ignores this request. For HTTP/3, open UDP port 443 beside the TCP port",
 	[REASON_TCP_REFUSED] = "The host responds, but nothing listens on the port, or a firewall rejects it. Check that the service is running, and does not listen only on localhost",
 	[REASON_TCP_TIMEOUT] = "The host is down, or a firewall drops the packets. 'quorate alert show CASE' shows where connections stop. If only the probes fail, allow their addresses, also in fail2ban",
-	[REASON_TCP_RESET] = "The server has crashed or is overloaded, or a firewall or load balancer ends the connection. See their logs",
-	[REASON_TCP_CLOSED_EARLY] = "A proxy often accepts the connection although the service behind it is down. Check that service, and its limit of connections",
+	[REASON_TCP_RESET] = "The server has crashed or is overloaded, or a firewall or load balancer ends the connection. See their logs" IF_LARGE_HELLO,
+	[REASON_TCP_CLOSED_EARLY] = "A proxy often accepts the connection although the service behind it is down. Check that service, and its limit of connections" IF_LARGE_HELLO,
 	[REASON_TCP_SERVICE_REFUSED] = "It may be overloaded, or its list of blocked networks has the probe's address",
-	[REASON_TLS_HANDSHAKE] = "Try 'openssl s_client -connect HOST:PORT -servername HOST', and see the server's log",
-	[REASON_TLS_TIMEOUT] = "The port accepts connections, but the server is frozen or overloaded, or the path drops large packets (MTU)",
+	[REASON_TLS_HANDSHAKE] = "Try 'openssl s_client -connect HOST:PORT -servername HOST', and see the server's log" IF_LARGE_HELLO,
+	[REASON_TLS_TIMEOUT] = "The port accepts connections, but the server is frozen or overloaded, or the path drops large packets (MTU)" IF_LARGE_HELLO,
 	[REASON_TLS_NOT_TLS] = "Check the port and the scheme. A mail or database server may need request.starttls",
 	[REASON_TLS_OLD_VERSION] = "Enable TLS 1.2 or newer on the server",
 	[REASON_TLS_CLIENT_CERTIFICATE] = "Set request.client_certificate to a certificate that the server accepts",
-	[REASON_TLS_ALERT] = "The server often has no certificate for this name. Check its virtual hosts, or set request.server_name",
+	[REASON_TLS_ALERT] = "The server often has no certificate for this name. Check its virtual hosts, or set request.server_name" IF_LARGE_HELLO,
+	[REASON_TLS_CLOSED_EARLY] = "A load balancer may have no server behind it, or none for this name" IF_LARGE_HELLO,
 	[REASON_TLS_EXPIRED] = "Renew the SSL certificate, and let the server load the new one",
 	[REASON_TLS_WRONG_NAME] = "Get a certificate that lists this name. If the certificate is somebody else's, check the DNS record and the server's virtual hosts",
 	[REASON_TLS_SELF_SIGNED] = "Use a certificate of a known issuer, add this one to the CA certificates of each probe's host, or set request.verify: false",

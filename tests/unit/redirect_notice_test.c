@@ -41,6 +41,8 @@ static const struct {
 	{FOLLOW, "'hops':[{'url':'https://a.test/','location':'http://a.test/x'},{'url':'https://a.test/x'}]", ""},
 	{FOLLOW, "'hops':[{'url':'http://a.test/'},{'url':'http://a.test/x'}]", ""},
 	{FOLLOW, "'status':200", ""},
+	{FOLLOW ",'request':{'http_version':'3'}", TO("https://www.example.com/"), "left_address"},
+	{FOLLOW ",'request':{'http_version':'3'}", TO("https://example.com:443/start"), ""},
 	{HTTP ",'expect':{'follow':true,'foreign_hosts':['*.example.net']}", TO("https://id.example.net/"), ""},
 	{FOLLOW ",'request':{'credential_hosts':['id.example.net']}", TO("https://id.example.net/"), ""},
 	{"'redirect':'https://example.com/','expect':{'final_url':'https://example.net/'}", TO("https://example.net/"), ""},

@@ -310,7 +310,7 @@ OBJECT(second_opinions) = {
 	END};
 OBJECT(not_judged) = {{"not_judged", "[text]", "Names of probes."}, {"words", "text", NULL}, END};
 OBJECT(unproven) = {{"probes", "[text]", "Names of probes."}, {"words", "text", NULL}, END};
-OBJECT(left_address) = {{"host", "text", "The host of the final URL."}, {"option", "text", "connect_to, addresses or other_hosts."}, {"words", "text", NULL}, END};
+OBJECT(left_address) = {{"host", "text", "The host of the final URL."}, {"option", "text", "connect_to, addresses, other_hosts or http_version."}, {"words", "text", NULL}, END};
 OBJECT(insecure_redirect) = {{"host", "text", "The host that is requested without TLS."}, {"words", "text", NULL}, END};
 OBJECT(foreign_redirect) = {{"host", "text", "The host of the page that is checked."}, {"words", "text", NULL}, END};
 OBJECT(refusal) = {{"probe", "text", NULL}, {"region", "text", NULL}, {"why", "text", NULL}, {"remedy", "text", NULL}, END};
@@ -343,7 +343,7 @@ OBJECT(explanation) = {
 	{"different_addresses?", "text", "For operators: says that the seats used different addresses of the target."},
 	{"address_remedy?", "text", "How to permit the address to which the target resolves; absent: no probe has refused it."},
 	{"foreign_redirect?", "foreign_redirect", "Redirects end in another registrable domain; absent: they do not, or the monitor names that host."},
-	{"left_address?", "left_address", "A redirect leads away from the address that request.connect_to, request.addresses or request.other_hosts has chosen."},
+	{"left_address?", "left_address", "A redirect leads away from the address that request.connect_to, request.addresses or request.other_hosts has chosen, or from HTTP/3."},
 	{"insecure_redirect?", "insecure_redirect", "A redirect leads from https to http, and expect.allow_downgrade permits it."},
 	{"unproven?", "unproven", "The probes that do not count, because they cannot reach the target; absent: there are none."},
 	{"refusals?", "[refusal]", "Probes that would have a seat, but cannot check it."},

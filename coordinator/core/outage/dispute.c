@@ -11,7 +11,7 @@
 void dispute_resolve_policy(const struct quorum_policy *policy, struct watch_rule *rule)
 {
 	bool majority = policy->down.kind == SHARE_MAJORITY || policy->down.kind == SHARE_AUTO;
-	bool defaults = majority && policy->second_opinion == SECOND_OPINION_AUTO;
+	bool defaults = majority && policy->second_opinion == OPTION_UNSET;
 
 	rule->waits_for_shared = majority && policy->dispute_ms != 0;
 	rule->dispute_ms = policy->dispute_ms != UNSET ? policy->dispute_ms
@@ -20,7 +20,7 @@ void dispute_resolve_policy(const struct quorum_policy *policy, struct watch_rul
 	rule->opinions = OPINIONS_NONE;
 	if (rule->rounds > 0 && defaults)
 		rule->opinions = OPINIONS_DELAY;
-	if (rule->rounds > 0 && policy->second_opinion == SECOND_OPINION_ON)
+	if (rule->rounds > 0 && policy->second_opinion == OPTION_TRUE)
 		rule->opinions = OPINIONS_DECIDE;
 }
 

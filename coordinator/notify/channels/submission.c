@@ -8,6 +8,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/http_request.h"
+#include "proto/tls_groups.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -373,6 +374,7 @@ static void set_server(CURL *easy, const struct submission *s)
 	}
 	CURL_SET(easy, PROXY, "");
 	CURL_SET(easy, NOSIGNAL, 1L);
+	CURL_SET(easy, SSL_EC_CURVES, tls_groups_classical());
 	CURL_SET(easy, QUICK_EXIT, 1L); /* a cancelled attempt does not wait for a name server */
 	CURL_SET(easy, CONNECTTIMEOUT_MS, (long)s->timeout_ms);
 	CURL_SET(easy, TIMEOUT_MS, (long)(s->timeout_ms + ANSWER_MS));

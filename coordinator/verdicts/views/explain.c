@@ -385,7 +385,7 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 	json_t *agreement = agreement_evidence_explain(wd, now_ms);
 	if (agreement)
 		json_object_set_new(out, "agreement", agreement);
-	if (entry->m.quorum.second_opinion == SECOND_OPINION_ON)
+	if (entry->m.quorum.second_opinion == OPTION_TRUE)
 		json_object_set_new(out, "second_opinion", second_opinions_explain(wd));
 	return out;
 }

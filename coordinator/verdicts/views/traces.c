@@ -289,9 +289,12 @@ static const struct probe *find_pinging_probe(
 static bool failed_to_connect(const struct watched_monitor *wd, int i)
 {
 	const struct monitor *m = &wd->entry->m;
+	enum reason reason = (enum reason)wd->w->voter[i].scheduled.reason;
 
-	return paths_can_locate((enum reason)wd->w->voter[i].scheduled.reason) &&
-	       wd->evidence[i].compact &&
+	/* What stops QUIC may let TCP pass. Only a redirect to another origin uses TCP. */
+	if (m->request->http_version == HTTP_3 && reason != REASON_TCP_TIMEOUT)
+		return false;
+	return paths_can_locate(reason) && wd->evidence[i].compact &&
 	       (check_traits(m->type)->connects || m->request->transport > TRANSPORT_UDP);
 }
 

@@ -224,6 +224,7 @@ export default {
   'l_request.tls': 'TLS',
   'l_request.starttls': 'STARTTLS',
   'l_request.server_name': 'Server name (SNI)',
+  'l_request.post_quantum': 'Post-quantum ClientHello',
   'l_request.alpn': 'ALPN',
   'l_request.dialogue': 'Dialogue',
   'l_dialogue.expect': 'Expect',

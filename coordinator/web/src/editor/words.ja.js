@@ -225,6 +225,7 @@ export default {
   'l_request.tls': 'TLS',
   'l_request.starttls': 'STARTTLS',
   'l_request.server_name': 'サーバー名（SNI）',
+  'l_request.post_quantum': '耐量子の ClientHello',
   'l_request.alpn': 'ALPN',
   'l_request.dialogue': '対話',
   'l_dialogue.expect': '受信する文字列',

@@ -71,7 +71,7 @@ export default {
   'request.proxy': 'プローブの設定にある HTTP プロキシの名前です。このプロキシが定義されたプローブだけがチェックします。',
   'request.connect_to': 'URL のホストの代わりに接続する「ホスト:ポート」です。リクエストと TLS の検証には URL のホストを使います。',
   'request.http_version':
-    '「自動」では、TLS でネゴシエートできれば 2、それ以外は 1.1 を使います。http:// で 2 を選ぶと、最初から HTTP/2 で通信します。',
+    '「自動」では、TLS でネゴシエートできれば 2、それ以外は 1.1 を使います。http:// で 2 を選ぶと、最初から HTTP/2 で通信します。3 では、対象のオリジンに QUIC だけで接続します。',
   'request.compression':
     '圧縮されたボディ（gzip、deflate）を要求します。評価には展開後のボディを使います。http では、ヘッダーの条件や Accept-Encoding、Range がなければ既定で有効です。',
   'request.cookies':
@@ -85,6 +85,8 @@ export default {
   'request.tls': '接続した直後に TLS を開始します。',
   'request.starttls': 'STARTTLS で TLS に切り替えるプロトコルです。未設定の場合は切り替えません。',
   'request.server_name': '証明書と一致する必要があるサーバー名です。空欄の場合は対象のホスト名です。',
+  'request.post_quantum':
+    'TLS の ClientHello を、耐量子の鍵を含むブラウザーのものと同じ大きさにします。http、redirect、journey、websocket、およびポート 443 の tls では既定で有効です。',
   'request.alpn': '提示するアプリケーションプロトコルです（例：h2）。サーバーがいずれかを受け入れる必要があります。',
   'request.dialogue':
     '受信する内容と送信する内容を、順番に指定します。未設定の場合、ポート 21、25、587 では応答 ^220 を待ちます（TLS や閉じたポートを除く）。',

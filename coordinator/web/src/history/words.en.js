@@ -86,6 +86,8 @@ export default {
     'The target redirects to another site, so a page of {host} is checked instead. If that is intended, list the hosts that redirects may lead to in “Redirects to other hosts” (expect.foreign_hosts).',
   redirect_left_host:
     'A listed host only redirects to {host}, so its own page is not checked. Make the final URL the target and enter the first server under “Connect to”, or turn off “Follow redirects”.',
+  redirect_left_quic:
+    'Only the redirect uses HTTP/3, and the page of {host} comes over TCP. To check that page over HTTP/3, make the final URL the target.',
   redirect_left:
     'The chosen address (request.{option}) applies only to the redirect, and the page of {host} comes from another address. To check that page at the chosen address, make the final URL the target.',
   redirect_insecure:

@@ -7,6 +7,7 @@ import { Callout } from '../ui/callout.jsx';
 export function RedirectNotice({ of }) {
   const { left_address: left, foreign_redirect: foreign, insecure_redirect: insecure } = of;
   if (left?.option === 'other_hosts') return <Callout tone="degraded">{t('redirect_left_host', { host: left.host })}</Callout>;
+  if (left?.option === 'http_version') return <Callout tone="degraded">{t('redirect_left_quic', { host: left.host })}</Callout>;
   if (left) return <Callout tone="degraded">{t('redirect_left', { host: left.host, option: left.option })}</Callout>;
   if (foreign) return <Callout tone="degraded">{t('redirect_foreign', { host: foreign.host })}</Callout>;
   return insecure ? <Callout tone="degraded">{t('redirect_insecure', { host: insecure.host })}</Callout> : null;
