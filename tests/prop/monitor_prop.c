@@ -14,6 +14,7 @@
 #include "proto/base/pattern.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
+#include "proto/base/url.h"
 #include "proto/schema/schema_internal.h"
 #include "proto/capabilities.h"
 #include "proto/monitor/credential_hosts.h"
@@ -686,7 +687,10 @@ static void obey_http(struct monitor *m)
 	}
 	if (m->request->proxy != NULL)
 		mem_set(&m->request->connect_to, NULL);
-	if (m->request->http_version == HTTP_1_1 ||
+	if (m->request->http_version == HTTP_3 &&
+		(m->request->proxy != NULL || !url_is_https(m->target)))
+		m->request->http_version = HTTP_ANY;
+	if (m->request->http_version == HTTP_1_1 || m->request->http_version == HTTP_3 ||
 		(m->request->http_version != HTTP_2 && e->http_version == HTTP_2))
 		e->http_version = HTTP_ANY;
 	if (e->follow <= 0) {
