@@ -687,9 +687,6 @@ static void obey_http(struct monitor *m)
 	}
 	if (m->request->proxy != NULL)
 		mem_set(&m->request->connect_to, NULL);
-	if (m->request->http_version == HTTP_3 &&
-		(m->request->proxy != NULL || !url_is_https(m->target)))
-		m->request->http_version = HTTP_ANY;
 	if (m->request->http_version == HTTP_1_1 || m->request->http_version == HTTP_3 ||
 		(m->request->http_version != HTTP_2 && e->http_version == HTTP_2))
 		e->http_version = HTTP_ANY;
@@ -971,6 +968,9 @@ static void obey(struct monitor *m)
 		obey_auth(&m->request->auth);
 		mem_set(&m->request->proxy, NULL);
 	}
+	if (m->request->http_version == HTTP_3 &&
+		(m->request->proxy != NULL || !url_is_https(m->target)))
+		m->request->http_version = HTTP_ANY;
 	if (m->type == CHECK_HTTP)
 		obey_http(m);
 	if (m->type == CHECK_WEBSOCKET) {
