@@ -81,7 +81,7 @@ options:
     type: dict
   request:
     description:
-      - How the check is made.
+      - How the check is made. Options that are not listed here go into C(request) of I(options), which then replaces this one.
     type: dict
     suboptions:
       method:
@@ -112,6 +112,32 @@ options:
         description:
           - Time between two of them, for example C(200ms).
         type: str
+      other_hosts:
+        description:
+          - Further hosts that get the same check.
+        type: list
+        elements: str
+        version_added: 0.11.0
+      connect_to:
+        description:
+          - The C(host:port) to connect to instead of that of the URL.
+        type: str
+        version_added: 0.11.0
+      server:
+        description:
+          - The name server that a DNS check asks.
+        type: str
+        version_added: 0.11.0
+      http_version:
+        description:
+          - C(auto), C(1.1), C(2) or C(3).
+        type: str
+        version_added: 0.11.0
+      post_quantum:
+        description:
+          - Whether the TLS ClientHello is as large as that of a browser.
+        type: bool
+        version_added: 0.11.0
   expect:
     description:
       - 'What is judged, for example C({status: [2xx], body_contains: Welcome}).'
@@ -323,6 +349,11 @@ def main():
             verify=dict(type="bool"),
             packets=dict(type="int"),
             packet_interval=dict(type="str"),
+            other_hosts=dict(type="list", elements="str"),
+            connect_to=dict(type="str"),
+            server=dict(type="str"),
+            http_version=dict(type="str"),
+            post_quantum=dict(type="bool"),
         )),
         expect=dict(type="dict"),
         options=dict(type="dict", no_log=True),
