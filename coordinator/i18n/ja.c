@@ -505,6 +505,8 @@ const struct translation catalog_ja[] = {
 		"このアドレスに接続できるリージョンが 1 つだけのため、クォーラムになりません。ほかのプローブの probe.yml のリスト 'allow' にアドレスを追加してください。意図した設定であれば、モニターに '--region %s' を指定してください"},
 	{"only 2 probe regions may contact this address, so the quorum needs both; add the address to the list 'allow' in probe.yml of the others, or if that is intended, give the monitor '--region %s --region %s'",
 		"このアドレスに接続できるリージョンが 2 つだけのため、クォーラムには両方が必要です。ほかのプローブの probe.yml のリスト 'allow' にアドレスを追加してください。意図した設定であれば、モニターに '--region %s --region %s' を指定してください"},
+	{"too few regions can check it (%d), so one broken path decides or blocks its verdict: probe %s %s; %s",
+		"チェックできるリージョンが少なすぎるため（%d）、経路が 1 つ壊れるだけで判定が左右されます。プローブ %s %s。%s"},
 	{"its URL has a loopback address, so only jobs on the coordinator's machine can report; for others, the operator has to set 'url' in coordinator.yml",
 		"URL がループバックアドレスのため、コーディネーターのマシン上のジョブしか報告できません。ほかのマシンから報告するには、運用者が coordinator.yml で 'url' を設定する必要があります"},
 	{"no channel would be notified of an outage, because one has not yet been added",

@@ -523,6 +523,11 @@ void carry_out_refresh_evidence(void *arg, enum alert_kind kind, const struct id
 		refresh_voted_alert(wd, kind, alerts_update_evidence);
 }
 
+void carry_out_refresh_hosts(struct watched_monitor *wd)
+{
+	refresh_voted_alert(wd, ALERT_ADDRESSES, alerts_update_evidence_and_save);
+}
+
 void carry_out_change(struct watched_monitor *wd, const struct watch_action *change)
 {
 	call_with_facts(wd, &wd->entry->m, change, alerts_change);

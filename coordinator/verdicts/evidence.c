@@ -281,7 +281,10 @@ static json_t *result_with(const struct watched_monitor *wd, enum alert_kind kin
 		int support = vote->present && vote->reason == reason && wd->evidence[i].compact
 				      ? support_of(wd->w, i, fates[i], kind)
 				      : 0;
-		if (support > best_support) {
+		/* Voters may report different hosts, and the newest vote has made the quorum. */
+		if (support > best_support ||
+			(kind == ALERT_ADDRESSES && support > 0 && support == best_support &&
+				vote->ended_at_ms > wd->w->voter[best].scheduled.ended_at_ms)) {
 			best = i;
 			best_support = support;
 		}

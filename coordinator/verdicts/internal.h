@@ -32,6 +32,7 @@ struct evidence {
 	uint64_t network; /* hash of the network that it connected to; 0: it did not connect */
 	enum address_family family : 8; /* of that address; FAMILY_AUTO: there is none */
 	bool has_failed;
+	uint16_t failed_hosts; /* hash of the listed hosts that are not up */
 	uint32_t failure; /* the reason and status of its newest failure, as one number; 0: none */
 	struct measured measured;
 	int64_t previous_response_us; /* of the result before; UNSET: none */
@@ -332,6 +333,8 @@ void walks_stop(struct verdicts *v);
 /* ---- carry_out.c */
 /* Carries out the actions that the watch of WD returned. */
 void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *actions);
+/* Lets an open `addresses` alert name the hosts that fail now. It sends no message. */
+void carry_out_refresh_hosts(struct watched_monitor *wd);
 /* Carries out a WATCH_CHANGE that the watch has not decided. */
 void carry_out_change(struct watched_monitor *wd, const struct watch_action *change);
 /* The members "monitor" and "labels" of an alert about M; new references. */

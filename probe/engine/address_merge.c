@@ -72,15 +72,22 @@ static bool works_in_both_families(const struct merge *g)
 	return has_family(g, &g->working, FAMILY_IPV4) && has_family(g, &g->working, FAMILY_IPV6);
 }
 
+/* The parts that cause a warning. A spare host that cannot be checked is one, since it must not
+ * cost the vote: all probes would lose theirs if its name got a private address. */
+static int count_doubtful(const struct merge *g)
+{
+	return g->failed.n + g->redirected.n + (g->finding->host != NULL ? g->unchecked.n : 0);
+}
+
 static enum verdict decide(const struct merge *g)
 {
 	if (g->working.n + g->unchecked.n < g->needed || g->dead_family != FAMILY_AUTO)
 		return VERDICT_DOWN;
 	bool enough =
 		g->working.n >= g->needed && (!g->needs_both_families || works_in_both_families(g));
-	if (g->unchecked.n > 0 && (!enough || g->failed.n == 0))
+	if (g->unchecked.n > 0 && (!enough || count_doubtful(g) == 0))
 		return VERDICT_NONE;
-	return g->failed.n + g->redirected.n > 0 ? VERDICT_WARNING : VERDICT_UP;
+	return count_doubtful(g) > 0 ? VERDICT_WARNING : VERDICT_UP;
 }
 
 static int worst_working(const struct merge *g, struct result *const *part)
@@ -164,6 +171,9 @@ static char *describe(const struct merge *g, struct result *const *part, int sho
 	describe_redirects(g, part, &text);
 	if (r->verdict == VERDICT_WARNING || r->verdict == VERDICT_NONE)
 		mem_append(&text, "; %s: %s", label(g, shown), part_text(r));
+	if (g->finding->host != NULL && g->unchecked.n > 0 && r->verdict != VERDICT_NONE)
+		mem_append(&text, "; %s is not checked: %s", label(g, g->unchecked.index[0]),
+			part_text(part[g->unchecked.index[0]]));
 	char *cut = utf8_clean(text, strlen(text), RESULT_DETAIL_MAX_BYTES);
 	free(text);
 	return cut;
@@ -205,7 +215,7 @@ static void merge(struct merge *g, int64_t needed, struct result *const *part)
 		warn(out);
 	/* A down vote has this severity, too, since the other seats may find enough working
 	 * parts. */
-	if (verdict != VERDICT_NONE && g->failed.n + g->redirected.n > 0 && g->working.n > 0)
+	if (verdict != VERDICT_NONE && count_doubtful(g) > 0 && g->working.n > 0)
 		out->severity[THRESHOLD_ADDRESSES] = SEVERITY_WARNING;
 	out->addresses = (struct list){.item = g->finding, .n = (size_t)g->n};
 	out->addresses_left_out = g->left_out;

@@ -2,6 +2,7 @@
 """request.other_hosts, against three each of nsd, chronyd and nginx. Slack and PagerDuty are recording mocks."""
 import json
 import os
+import pathlib
 import time
 from datetime import datetime
 
@@ -180,7 +181,9 @@ def test_several_hosts_limits(lab):
 
     refused(post("web1", "192.168.7.7"), "request.other_hosts", "may not contact 192.168.7.7")
     said = lab.cli(c, "monitor", "add", "lan", "--tcp", "ns1.shop.test:80", "--other-host", "lan.shop.test").stderr
-    check('no probe may contact this target' in said and '"192.168.7.7"' in said, f"a name with a private address: {said}")
+    check("is degraded" in said and "lan.shop.test is not checked" in said and "192.168.7.7" in said, f"a spare host with a private address: {said}")
+    said = lab.cli(c, "monitor", "set", "lan", "--working-hosts", "all").stderr
+    check('no probe may contact this target' in said and '"192.168.7.7"' in said, f"a needed host with a private address: {said}")
     said = lab.cli(c, "monitor", "add", "astray", "--tcp", "ns1.shop.test:80", "--other-host", "web2.shop.test").stderr
     check(f"web2.shop.test fails from {next(iter(REGIONS.values()))} but works from" in said, f"a region that does not reach a host: {said}")
 
@@ -201,6 +204,30 @@ def test_several_hosts_limits(lab):
     for seen in alert["observed"], *c.api.must("GET", f"/api/v1/monitors/{shop['id']}/explain", key=key)["votes"]:
         equal(hosts_of(seen), [("ntp1.shop.test", "up"), ("web3.shop.test", "down")], "the hosts that the customer sees")
         check("127.0.1." not in json.dumps(seen), f"an address for the customer: {seen}")
+
+
+@needs("netns", "released", seconds=30)
+def test_several_hosts_changes(lab):
+    """The alert follows the hosts that fail, also if one region never reaches a host. Old probes that would shrink the quorum are named."""
+    Nginx(lab, "nginx", [server(f"{a}:80", f"if (-f {lab.file(a)}) {{ return 503; }} return 200;") for a in ADDRESSES.values()]).start((ADDRESSES[1], 80))
+    names, astray = Unbound(lab, records=NAMES).run(), Unbound(lab, "astray", {**NAMES, "web3.shop.test": CDN}).run()
+    c = lab.coordinator().start()
+    lab.regions(c, [*REGIONS.values(), "old"])
+    lab.wait_connected(c, Released().run(lab.probe(c, "old-1", "old", name_servers=[names.address])).start(), *(
+        lab.probe(c, f"{city}-1", region, name_servers=[(names if n else astray).address]).start() for n, (city, region) in enumerate(REGIONS.items())))
+    words = ("--http", "http://web1.shop.test/", "--other-host", "web2.shop.test")
+    said = add(lab, c, "shrunk", *words, "--region", "old", "--region", [*REGIONS.values()][1])
+    check("too few regions can check it (1)" in said and "old-1 is too old for request.other_hosts; upgrade" in said, f"the warning: {said}")
+    check("too few regions" not in (said := add(lab, c, "pool", *words, "--other-host", "web3.shop.test")), f"a warning with three regions: {said}")
+
+    def failed():
+        return [[host for host, verdict in hosts_of(a["observed"]) if verdict == "down"] for a in c.alerts(kind="addresses", state="open")
+                if a["monitor"]["name"] == "pool"]
+    for down in ([1], [1, 2], [2]):
+        for n, address in ADDRESSES.items():
+            write(lab.file(address), "") if n in down else pathlib.Path(lab.file(address)).unlink(missing_ok=True)
+        wanted = [f"web{n}.shop.test" for n in down]
+        wait_for(lambda: failed() in ([wanted], [[*wanted, "web3.shop.test"]]), f"the alert to name {wanted}", 60)
 
 
 @needs("netns", "browser", seconds=30)

@@ -122,6 +122,43 @@ static void examine_address(
 			permitting.name[0], permitting.name[1]);
 }
 
+/* ---- abilities of the probes */
+
+static bool is_lack_of_ability(enum restriction restriction)
+{
+	return restriction == RESTRICTION_URL_SECRET || restriction == RESTRICTION_SAME ||
+	       restriction == RESTRICTION_HOSTS || restriction == RESTRICTION_HTTP3;
+}
+
+/* Such a probe gets no seat, so the quorum would shrink without a word. */
+static void examine_abilities(
+	struct review *v, const struct warning_subject *subject, const struct monitor *m)
+{
+	struct region_sample all = {0}, able = {0};
+	struct registry *r = v->c->registry;
+	const struct probe *unable = NULL;
+	char why[RESTRICTION_TEXT_SIZE], remedy[RESTRICTION_REMEDY_SIZE];
+
+	for (const struct probe *p = NULL;
+		able.n < QUORUM_REGIONS && (p = registry_next_probe(r, p));) {
+		if (p->announced_wall_ms == UNSET || !registry_serves(r, p, m))
+			continue;
+		sample_region(&all, p->region);
+		if (is_lack_of_ability(registry_restriction(p, m)))
+			unable = p;
+		else
+			sample_region(&able, p->region);
+	}
+	if (able.n == all.n || able.n >= m->quorum.seats)
+		return;
+	enum restriction restriction = registry_restriction(unable, m);
+	findings_addf(v, subject, "regions",
+		"too few regions can check it (%d), so one broken path decides or blocks its verdict: probe %s %s; %s",
+		able.n, unable->name,
+		restriction_text_translated(restriction, &unable->announced, m, why),
+		restriction_remedy(restriction, m, remedy));
+}
+
 /* ---- jobs */
 
 void unchecked_examine(struct review *v, const struct monitor *old, const struct monitor *now)
@@ -131,8 +168,10 @@ void unchecked_examine(struct review *v, const struct monitor *old, const struct
 	if (!now->enabled)
 		return;
 	if (!check_traits(now->type)->witnessed) {
-		if (examine_regions(v, &subject, now))
-			examine_address(v, &subject, now);
+		if (!examine_regions(v, &subject, now))
+			return;
+		examine_address(v, &subject, now);
+		examine_abilities(v, &subject, now);
 	} else if (!(old && old->type == now->type) && v->c->conf.url &&
 		   policy_host_is_loopback(v->c->conf.url)) {
 		findings_add(v, &subject, "heartbeat",
