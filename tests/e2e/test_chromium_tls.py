@@ -68,13 +68,12 @@ def start_sites(lab, world):
     pki_folder, rules, servers = lab.file("pki"), [], []
     stranger = pki.Issuer("somebody else", pki.Key(pki_folder, "ec", 256))
     middle = pki.Issuer("intermediate", world.issuer.key)
-    run("openssl", "genpkey", "-genparam", "-algorithm", "DH", "-pkeyopt", "group:ffdhe2048", "-out", f"{pki_folder}/dh.pem")
     wrong_name, tls12 = world.certificate(["other.example"]), "ssl_protocols TLSv1.2;"
     sites = {
         "healthy": {}, "tls12": {"tls": tls12}, "only-p384": {"tls": "ssl_ecdh_curve secp384r1;"},
         "only-x448": {"tls": "ssl_protocols TLSv1.3; ssl_ecdh_curve X448;"}, "only-p521": {"tls": "ssl_protocols TLSv1.3; ssl_ecdh_curve secp521r1;"},
         "only-cbc-sha384": {"tls": f"{tls12} ssl_ciphers ECDHE-ECDSA-AES256-SHA384;"},
-        "only-dhe": {"tls": f"{tls12} ssl_ciphers DHE-RSA-AES128-GCM-SHA256; ssl_dhparam {pki_folder}/dh.pem;", "certificate": world.certificate(key=pki.Key(pki_folder, "rsa"))},
+        "only-aria": {"tls": f"{tls12} ssl_ciphers ECDHE-ECDSA-ARIA128-GCM-SHA256;"},
         "tls11": {"tls": "ssl_protocols TLSv1.1; ssl_ciphers DEFAULT:@SECLEVEL=0;"},
         "rejects": {"rules": "ssl_reject_handshake on;"},
         "wants-certificate": {"rules": f"ssl_verify_client on; ssl_client_certificate {world.ca};"},
