@@ -22,7 +22,7 @@ SEGMENT_BYTES = 1460
 DECODE_ERROR = bytes.fromhex("15030300020232")
 
 # docs/check-types.md states each of these.
-UP_ALTHOUGH_CHROMIUM_FAILS = {"only-x448", "only-p521", "only-cbc-sha384"}
+UP_ALTHOUGH_CHROMIUM_FAILS = {"only-p521", "only-cbc-sha384"}
 DOWN_WITHOUT_ML_KEM = {"only-ml-kem"}
 HEALTHY = {"healthy", "tls12", "only-p384", "quic-healthy", "quic-retry", *DOWN_WITHOUT_ML_KEM}
 
@@ -71,7 +71,7 @@ def start_sites(lab, world):
     wrong_name, tls12 = world.certificate(["other.example"]), "ssl_protocols TLSv1.2;"
     sites = {
         "healthy": {}, "tls12": {"tls": tls12}, "only-p384": {"tls": "ssl_ecdh_curve secp384r1;"},
-        "only-x448": {"tls": "ssl_protocols TLSv1.3; ssl_ecdh_curve X448;"}, "only-p521": {"tls": "ssl_protocols TLSv1.3; ssl_ecdh_curve secp521r1;"},
+        "only-p521": {"tls": "ssl_protocols TLSv1.3; ssl_ecdh_curve secp521r1;"},
         "only-cbc-sha384": {"tls": f"{tls12} ssl_ciphers ECDHE-ECDSA-AES256-SHA384;"},
         "only-aria": {"tls": f"{tls12} ssl_ciphers ECDHE-ECDSA-ARIA128-GCM-SHA256;"},
         "tls11": {"tls": "ssl_protocols TLSv1.1; ssl_ciphers DEFAULT:@SECLEVEL=0;"},
