@@ -2,6 +2,7 @@
 # usage: mirrors.sh deb|deb-src [SUITE [backports]]     prints a sources.list with this machine's mirrors, security updates included.
 # SUITE names another release of Debian than this machine's. apt takes a package from the backports only if it is asked to.
 set -eu
+# shellcheck disable=SC1091
 own=$(. /etc/os-release && echo "$VERSION_CODENAME")
 # shellcheck disable=SC2016
 apt-get indextargets --format '$(REPO_URI) $(CODENAME) $(COMPONENT) $(ORIGIN)' 'Created-By: Packages' |

@@ -5,6 +5,7 @@
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define KEPT_MAX     32 /* each takes about 6 kB */
 #define ADDRESS_USES 16 /* transfers with one cache of addresses */
@@ -92,4 +93,12 @@ void curl_handles_keep(struct curl_handles *handles, struct curl_handle *handle)
 	if (++handle->uses % ADDRESS_USES == 0)
 		forget_addresses(handle);
 	handles->kept[handles->n++] = handle;
+}
+
+/* libcurl's other back ends are experimental, or were removed. */
+bool curl_handles_have_http3(void)
+{
+	const curl_version_info_data *curl = curl_version_info(CURLVERSION_NOW);
+	return (curl->features & CURL_VERSION_HTTP3) != 0 && curl->quic_version != NULL &&
+	       strncmp(curl->quic_version, "ngtcp2/", strlen("ngtcp2/")) == 0;
 }

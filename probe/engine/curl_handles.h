@@ -36,5 +36,7 @@ void curl_handle_use_cookies(struct curl_handle *handle, CURLSH *shared);
 struct curl_handle *curl_handles_take(struct curl_handles *handles);
 /* Takes ownership of HANDLE, which must not be part of a multi handle any more. */
 void curl_handles_keep(struct curl_handles *handles, struct curl_handle *handle);
+/* Whether the running libcurl has HTTP/3 that checks can use. */
+bool curl_handles_have_http3(void);
 
 #endif

@@ -27,7 +27,7 @@ static int oldest_version(const struct tls_versions *expected)
 	return only_old ? TLS_VERSION_1_0 : TLS_VERSION_1_2;
 }
 
-/* Checks of what browsers visit must fail where browsers do. Other clients send a small ClientHello. */
+/* Checks of what browsers visit must fail where browsers do. */
 static bool is_post_quantum(const struct monitor *m)
 {
 	char host[MONITOR_HOST_SIZE];

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The TLS client of all check types: protocol versions, ciphers, groups, workarounds for old servers, SNI,
- * ALPN and the end of the stream are decided here, for libcurl's connections and for the others
- * alike.
+ * The TLS client of all check types: protocol versions, ciphers, groups, workarounds for old
+ * servers, SNI, ALPN and the end of the stream are decided here, for libcurl's connections and for
+ * the others alike.
  *
  * Every handshake is full and fresh: no session is kept, no ticket used. certs.h verifies the
  * certificate, guard.h limits what a server may cost, and tls_judge.h compares the outcome with the
@@ -33,7 +33,7 @@ void tls_setup_reuse(struct certs *certs, const SSL *ssl, struct cert_check *che
 /* Returns a connection in the connect state and without a BIO. The caller frees it with
  * SSL_free(). */
 SSL *tls_setup_client(struct certs *certs, struct cert_check *check);
-/* To be called after a successful handshake. Adds version, cipher, group and ALPN to CHECK's facts. */
+/* Call it after a successful handshake. Adds version, cipher, group and ALPN to CHECK's facts. */
 void tls_setup_established(struct cert_check *check, SSL *ssl);
 
 #endif

@@ -18,7 +18,7 @@ $(BUILD)/tests/bench/turns.so: tests/bench/preload/turns.c
 	$(Q)mkdir -p $(@D) && $(CC) -std=c23 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -o $@ $< -ldl
 
 bench: $(if $(filter coordinator provider capacity small healthy changes dashboard unusual replay outages arena learning years,$(T)),bench-$(T),bench-checks)
-bench-checks: all $(BENCH_PROGRAMS) | $(addprefix build/deps/peers-,basic more bench monitoring) \
+bench-checks: all $(BENCH_PROGRAMS) | http3-libraries $(addprefix build/deps/peers-,basic more bench monitoring) \
 	$(if $(filter counted,$(BENCH)),build/deps/counted build/deps/peers-counted)
 	$(Q)BUILD=$(BUILD) BENCH=$(BENCH) $(if $(T)$(filter quick counted,$(BENCH)),,$(MEASURED)) \
 		$(PYTHON) tests/bench/$(if $(filter counted,$(BENCH)),counted,run).py $(T)

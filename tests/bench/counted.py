@@ -22,7 +22,7 @@ import threading
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 MACHINE = os.path.join(ROOT, "build/peers-counted/root")
-CASES = ["icmp", "udp", "ntp", "tcp", "http", "https_p256", "https_rsa", "https_le", "grpc", "websocket", "journey", "programs"]
+CASES = ["icmp", "udp", "ntp", "tcp", "http", "https_p256", "https_rsa", "https_le", "greeting", "grpc", "websocket", "journey", "programs"]
 LIMIT_S = 3600
 BEGIN, END = "counted: begins", "counted: ends with "
 DIRECTORY, PROGRAM, FILE, DEVICE = 0o40755, 0o100755, 0o100644, 0o20600

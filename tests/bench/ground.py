@@ -265,9 +265,9 @@ def websocket_server(ground):
 # ---- what was spent: by the programs of ours they say it themselves; of others we look at it from outside
 
 
-def program(name, *argv, env=None):
+def program(name, *argv, env=None, before=()):
     """One of tests/bench/*.c on the prober's processor: its lines of JSON."""
-    out = subprocess.run(on(PROBER, [os.path.join(BUILD, "tests/bench", name), *map(str, argv)]), stdout=subprocess.PIPE,
+    out = subprocess.run(on(PROBER, [*before, os.path.join(BUILD, "tests/bench", name), *map(str, argv)]), stdout=subprocess.PIPE,
                          text=True, env={**os.environ, **(env or {})})
     if out.returncode:
         sys.exit(f"bench: {name} {' '.join(map(str, argv))} failed")

@@ -5,6 +5,7 @@ rounds, as ratios of the same round. `make bench`; T=NAME runs one case, BENCH=q
 the machine cannot (counted.py: this program in an emulated machine).
 
   icmp udp ntp tcp http https_p256 https_rsa https_le redirect grpc websocket    one check, set beside a bare loop in C, plain libcurl and the tools that people use
+  greeting               the large ClientHello and HTTP/3, beside the small ClientHello
   by_name                HTTP and HTTPS by host name, with unbound as the resolver, beside the same checks by address
   programs               a Nagios plugin run by the probe, beside the same plugin alone
   journey                several requests on one connection, beside checks with a connection each
@@ -22,6 +23,7 @@ import ground
 import many
 import resolved
 from ground import BUILD, PROBER, ROOT, Blackbox, child_us, echo, etcd, fping, on, plugin, program, time_server, websocket_server
+from greeting import greeting
 from page import machine
 from report import COUNTED, QUICK, cost, cost_beside_others, figure, goal, goals, measure, middle, ratio, seldom, table, tell_figures
 
@@ -230,7 +232,7 @@ def mass_event(_):
     subprocess.run([os.path.join(ground.BUILD, "tests/bench/mass_event")], check=True)
 
 
-CASES = {f.__name__: f for f in (icmp, udp, ntp, tcp, http, https_p256, https_rsa, https_le, redirect, by_name, grpc, websocket, journey, programs, many.memory, many.memory_tls, many.memory_stalled, many.isolation, many.accuracy, mass_event)}
+CASES = {f.__name__: f for f in (icmp, udp, ntp, tcp, http, https_p256, https_rsa, https_le, greeting, redirect, by_name, grpc, websocket, journey, programs, many.memory, many.memory_tls, many.memory_stalled, many.isolation, many.accuracy, mass_event)}
 
 
 def calibrate():

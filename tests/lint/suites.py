@@ -13,6 +13,7 @@ NOT_SUITES = {
     "help", "demo", "demo-run", "deps", "ci-deps", "install", "install-system", "uninstall", "clean", "format", "pages", "release", "web-dev",
     "coverage",  # repeats the suites of CI
     "check-slow",  # with FULL=1, check-e2e and check-services have its tests
+    "http3-libraries",  # unpacks what the need "http3" names
     "manual",  # builds the site that the test manual_site reads
     "mutants",  # builds the programs of cluster-mutants
     "web-check",  # `make lint` runs the same script
