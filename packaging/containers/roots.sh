@@ -1,6 +1,6 @@
 #!/bin/sh
 # usage: roots.sh ARCH     (by the Containerfile) makes the root file systems of the images in /roots, from our packages in /packages and
-# from Debian 13's. Packages are only unpacked, so that architecture and release may differ from this machine's.
+# from Debian's. Packages are only unpacked, so that ARCH may be another architecture than this machine's.
 #
 # What only an installation runs is left out. Programs that list the packages of an image, to find known
 # weaknesses, read var/lib/dpkg/status.d.
@@ -10,7 +10,7 @@ user=7443
 
 apt() { # with no package installed, so that all are fetched
     apt-get -qq -o APT::Architecture="$arch" -o APT::Architectures="$arch" -o APT::Sandbox::User=root -o Dir::State::status=/apt/status \
-        -o Dir::State::lists=/apt/lists -o Dir::Cache=/apt -o Dir::Etc::SourceList=/apt/sources.list -o Dir::Etc::SourceParts=- "$@"
+        -o Dir::State::lists=/apt/lists -o Dir::Cache=/apt "$@"
 }
 root_of() { # PROGRAM OUR-PACKAGES DEBIAN-PACKAGES
     program=$1 root=/roots/$1
@@ -34,10 +34,9 @@ furnish() { # what the installation of the packages does on a machine
     find usr/share/ca-certificates -name '*.crt' | LC_ALL=C sort | xargs cat >etc/ssl/certs/ca-certificates.crt
     find usr/share/doc -type f ! -name copyright -delete
     rm -rf usr/share/man usr/share/locale usr/share/lintian usr/share/bash-completion usr/share/perl5 usr/share/ca-certificates usr/sbin \
-        lib usr/lib/systemd usr/lib/sysusers.d usr/lib/tmpfiles.d usr/lib/sysctl.d
+        lib/systemd usr/lib/systemd usr/lib/sysusers.d usr/lib/tmpfiles.d usr/lib/sysctl.d
     cp "usr/share/$program/${program#quorate-}.yml" etc/quorate/
-    # Of base-files, only the links into /usr and the name of the release are needed.
-    dpkg-deb --fsys-tarfile /apt/base-files_*.deb | tar -x --wildcards ./bin './lib*' ./etc/os-release ./usr/lib/os-release
+    cp /usr/lib/os-release etc/
     printf 'root:x:0:0::/:/bin/false\nquorate:x:%s:%s::/var/lib/%s:/bin/false\n' $user $user "$program" >etc/passwd
     printf 'root:x:0:\nquorate:x:%s:\n' $user >etc/group
     chown $user:$user "var/lib/$program"
@@ -47,13 +46,8 @@ furnish() { # what the installation of the packages does on a machine
 
 mkdir -p /apt/lists/partial /apt/archives/partial
 : >/apt/status
-apt-get -qq update # mirrors.sh reads this machine's lists
-sh /mirrors.sh deb trixie backports >/apt/sources.list
 apt update
-(cd /apt && apt download base-files)
-# Only the libcurl of the backports has HTTP/3 through ngtcp2.
-root_of quorate-probe quorate-probe "$(printf '%s/trixie-backports ' libcurl4t64 libngtcp2-16 libnghttp3-9)"
+root_of quorate-probe quorate-probe ""
 # The shell and BusyBox serve the scripts of compose.yml, and work on the files of a volume. libpq is for a store on PostgreSQL.
-# tzdata-legacy has names such as Asia/Calcutta, which browsers still report.
-root_of quorate-coordinator "quorate-coordinator quorate" "dash busybox libpq5 tzdata-legacy"
+root_of quorate-coordinator "quorate-coordinator quorate" "dash busybox libpq5"
 install -d -m 700 -o $user -g $user /roots/quorate-coordinator/join # a volume of compose.yml gets its owner

@@ -19,10 +19,9 @@ import uuid
 from typing import IO, Any
 
 NOT_KNOWN = {"downloadLocation": "NOASSERTION", "licenseConcluded": "NOASSERTION", "licenseDeclared": "NOASSERTION", "copyrightText": "NOASSERTION"}
-# The static programs and the images contain one release of Debian. Scanners find no vulnerability unless they know it:
+# Everything is built from the release of Debian that this machine runs. Scanners find no vulnerability unless they know it:
 # Grype reads it from each purl, and Trivy from the package whose identifier begins like this one's.
-RELEASE = "13"
-BUILT_ON = platform.freedesktop_os_release()["VERSION_ID"]  # the release for which the packages are compiled
+RELEASE = platform.freedesktop_os_release()["VERSION_ID"]
 SYSTEM = {"SPDXID": "SPDXRef-OperatingSystem-debian", "name": "debian", "versionInfo": RELEASE, "primaryPackagePurpose": "OPERATING-SYSTEM",
           "filesAnalyzed": False, "supplier": "Organization: Debian", **NOT_KNOWN}
 
@@ -53,9 +52,9 @@ def own(path: str) -> dict[str, Any]:
             "externalRefs": [{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl", "referenceLocator": f"pkg:deb/quorate/{name}@{version}?arch={architecture}"}]}
 
 
-def debian(name: str, version: str = "", source: str = "", release: str = RELEASE, **more: str) -> dict[str, Any]:
+def debian(name: str, version: str = "", source: str = "", **more: str) -> dict[str, Any]:
     """The entry of a package of Debian's. SOURCE is its field Source: Debian's advisories name source packages, so scanners need it."""
-    purl = f"pkg:deb/debian/{name}" + (f"@{urllib.parse.quote(version)}" if version else "") + f"?distro=debian-{release}"
+    purl = f"pkg:deb/debian/{name}" + (f"@{urllib.parse.quote(version)}" if version else "") + f"?distro=debian-{RELEASE}"
     if source:
         source, _, other = source.partition(" ")
         source_version = other.strip("()") or version
@@ -112,9 +111,8 @@ def image(path: str, version: str) -> tuple[dict[str, Any], list[dict[str, Any]]
 
 
 def main(version: str, paths: list[str]) -> None:
-    uthash_version, source = output("dpkg-query", "-W", "-f", "${Version}\n${source:Package} (${source:Version})", "uthash-dev").splitlines()
-    uthash = debian("uthash-dev", uthash_version, source, BUILT_ON)
-    packages: dict[str, dict[str, Any]] = {}
+    uthash = debian("uthash-dev", *output("dpkg-query", "-W", "-f", "${Version}\n${source:Package} (${source:Version})", "uthash-dev").splitlines())
+    packages: dict[str, dict[str, Any]] = {uthash["SPDXID"]: uthash}
     relations: list[dict[str, str]] = []
 
     def relate(a: str, kind: str, b: str) -> None:
@@ -129,7 +127,7 @@ def main(version: str, paths: list[str]) -> None:
             relate(whole["SPDXID"], relation, part["SPDXID"])
     for path in sorted(p for p in paths if p.endswith(".deb")):
         package = own(path)
-        packages.update({package["SPDXID"]: package, uthash["SPDXID"]: uthash})
+        packages[package["SPDXID"]] = package
         relate("SPDXRef-DOCUMENT", "DESCRIBES", package["SPDXID"])
         relate(package["SPDXID"], "STATIC_LINK", uthash["SPDXID"])
         for entry in bundled() if package["name"] == "quorate-coordinator" else []:
@@ -137,11 +135,11 @@ def main(version: str, paths: list[str]) -> None:
             relate(package["SPDXID"], "CONTAINS", entry["SPDXID"])
         for dependency in output("dpkg-deb", "-f", path, "Depends").split(", "):
             name, _, accepted = dependency.partition(" | ")[0].partition(" ")
-            entry = debian(name, release=BUILT_ON, **({"comment": "accepted versions: " + accepted.strip("()")} if accepted else {}))
+            entry = debian(name, **({"comment": "accepted versions: " + accepted.strip("()")} if accepted else {}))
             packages.setdefault(entry["SPDXID"], entry)
             relate(package["SPDXID"], "DEPENDS_ON", entry["SPDXID"])
     for entry in packages.values():
-        if "sourceInfo" in entry and entry is not uthash:
+        if "sourceInfo" in entry:
             relate(str(SYSTEM["SPDXID"]), "CONTAINS", entry["SPDXID"])
 
     made = datetime.datetime.fromtimestamp(int(os.environ["SOURCE_DATE_EPOCH"]), datetime.timezone.utc)

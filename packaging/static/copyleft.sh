@@ -14,7 +14,7 @@ END
 )
 # shellcheck disable=SC2086
 sh packaging/static/sources.sh "$sources" $packages || {
-    echo "make release: cannot download $packages. If a version was superseded, remove build/deb/sysroot-static-*" >&2
+    echo "make release: cannot download $packages. If a version was superseded, remove build/static and build/deb/sysroot-static-*" >&2
     exit 1
 }
 rm -rf "$sources/apt"

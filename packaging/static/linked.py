@@ -3,9 +3,11 @@
 
 It writes linked.json, for the bill of materials, and PROGRAM.licenses.txt, with the copyright files, into build/static/ARCH."""
 import functools
+import glob
 import json
 import os
 import re
+import subprocess
 import sys
 from pathlib import Path
 
@@ -13,11 +15,12 @@ GNU_DUAL = "LGPL-3.0-or-later OR GPL-2.0-or-later"
 # By Debian's source package: the licence of the library itself.
 LICENSES = {
     "brotli": "MIT", "c-ares": "MIT", "curl": "curl", "gcc": "GPL-3.0-or-later WITH GCC-exception-3.1", "glibc": "LGPL-2.1-or-later",
-    "glib2.0": "LGPL-2.1-or-later", "sqlite3": "blessing", "sysprof": "BSD-2-Clause-Patent",
+    "glib2.0": "LGPL-2.1-or-later", "sqlite3": "blessing",
     "jansson": "MIT", "libevent": "BSD-3-Clause", "libidn2": f"({GNU_DUAL}) AND Unicode-DFS-2016", "libpsl": "MIT AND BSD-3-Clause AND MPL-2.0",
     "libunistring": GNU_DUAL, "libyaml": "MIT", "libzstd": "BSD-3-Clause OR GPL-2.0-only", "nanomsg": "MIT", "nghttp2": "MIT",
-    "nghttp3": "MIT", "ngtcp2": "MIT", "openssl": "Apache-2.0", "pcre2": "BSD-3-Clause", "uthash": "BSD-1-Clause", "zlib": "Zlib",
+    "openssl": "Apache-2.0", "pcre2": "BSD-3-Clause", "uthash": "BSD-1-Clause", "zlib": "Zlib",
 }
+SOURCES = Path("build/static/sources")
 Library = tuple[str, str, Path]  # source package, version, copyright file
 
 
@@ -39,9 +42,18 @@ def of_sysroot(root: Path, file: str) -> Library:
     return (*source_of(paragraph), root / "usr/share/doc" / package / "copyright")
 
 
-def of_source(sources: Path, name: str) -> Library:
-    version = field(next(sources.glob(f"{name}_*.dsc")).read_text(), "Version")
-    return name, version if (sources / name / "debian").exists() else version.rpartition("-")[0], sources / name / "COPYING"
+def of_compiler(file: str) -> Library:
+    package = subprocess.check_output(["dpkg-query", "-S", file], text=True).partition(":")[0]
+    name, version = source_of(subprocess.check_output(["dpkg-query", "-s", package], text=True))
+    if not name.startswith("gcc-"):
+        sys.exit(f"linked.py: {file} was linked from this machine instead of the sysroot")
+    return name, version, Path("/usr/share/doc", package, "copyright")
+
+
+def of_source(name: str) -> Library:
+    description = Path(max(glob.glob(f"{SOURCES}/{name}_*.dsc"), key=os.path.getmtime)).read_text()
+    version = field(description, "Version")
+    return name, version if (SOURCES / name / "debian").exists() else version.rpartition("-")[0], SOURCES / name / "COPYING"
 
 
 def libraries_of(arch: str, program: str) -> set[Library]:
@@ -51,10 +63,10 @@ def libraries_of(arch: str, program: str) -> set[Library]:
         if Path(archive).is_relative_to(root):
             libraries.add(of_sysroot(root, archive))
         elif Path(archive).parent == work / "lib":
-            libraries.add(of_source(work / "sources", Path(archive).stem.removeprefix("lib")))
+            libraries.add(of_source(Path(archive).stem.removeprefix("lib")))
         elif Path(archive).parent != work:
-            sys.exit(f"linked.py: {archive} was linked from this machine instead of the sysroot")
-    return set({library[:2]: library for library in sorted(libraries)}.values())  # a source package can have several packages
+            libraries.add(of_compiler(archive))
+    return libraries
 
 
 def license_of(name: str) -> str:

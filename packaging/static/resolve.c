@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* getaddrinfo() without NSS: c-ares reads /etc/hosts, and the stub resolver of glibc queries DNS, so
- * that resolv.conf means the same as for the host's other programs.
+/* getaddrinfo() without NSS: c-ares reads /etc/hosts, and the stub resolver of glibc queries DNS. c-ares
+ * 1.18 ignores parts of resolv.conf, such as timeouts and link-local servers, so it sends no query.
  * A host must be given, and a service must be a number. getnameinfo() finds no names. */
 #include "proto/base/mem.h"
 

@@ -1,12 +1,15 @@
 #!/bin/sh
-# usage: sources.sh DIRECTORY [NAME=VERSION…]     downloads Debian 13's sources of nanomsg, and of curl from its backports, and unpacks
-# them in DIRECTORY. apt verifies them against the signed index. curl gets Debian's patches; of nanomsg only the upstream archive is used.
-# With names, it downloads those source packages instead, and unpacks nothing.
+# usage: sources.sh DIRECTORY [NAME=VERSION…]     downloads Debian's sources of curl and nanomsg from this machine's mirrors, security
+# updates included, and unpacks them in DIRECTORY. apt verifies them against the signed index. curl gets Debian's patches;
+# of nanomsg only the upstream archive is used. With names, it downloads those source packages instead, and unpacks nothing.
 set -eu
 mkdir -p "$1/apt/lists/partial"
-sh "$(dirname "$0")/../debian/mirrors.sh" deb-src trixie backports >"$1/apt/sources.list"
 cd "$1"
 shift
+suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
+# shellcheck disable=SC2016
+apt-get indextargets --format '$(REPO_URI) $(CODENAME) $(COMPONENT)' 'Created-By: Packages' |
+    awk -v s="$suite" '$2 == s || $2 ~ "^" s "-" { print "deb-src", $1, $2, $3 }' >apt/sources.list
 : >apt/status
 apt() {
     apt-get -qq -o APT::Sandbox::User="$(id -un)" -o Dir::Etc::SourceList="$PWD/apt/sources.list" -o Dir::Etc::SourceParts=- \
@@ -14,9 +17,9 @@ apt() {
 }
 apt update
 [ $# = 0 ] || { apt --download-only --only-source source "$@"; exit; }
-apt --download-only --only-source source curl/trixie-backports
-apt --download-only --only-source --tar-only source nanomsg/trixie
-apt --download-only --only-source --dsc-only source nanomsg/trixie # linked.py reads its version
+apt --download-only --only-source source curl
+apt --download-only --only-source --tar-only source nanomsg
+apt --download-only --only-source --dsc-only source nanomsg # linked.py reads its version
 rm -rf curl nanomsg
 dpkg-source -q --no-check --extract curl_*.dsc curl
 mkdir nanomsg

@@ -3,11 +3,10 @@
 STATIC_OPTIMIZE ?= -O2
 STATIC_ARCHES ?= amd64 arm64 armhf
 PACKAGES_static := $(PACKAGES_demo) clang-22 cmake dpkg-dev xz-utils
-PACKAGES_static-amd64 := binutils-x86-64-linux-gnu
-PACKAGES_static-arm64 := binutils-aarch64-linux-gnu
-PACKAGES_static-armhf := binutils-arm-linux-gnueabihf
+PACKAGES_static-amd64 := $(if $(filter x86_64,$(shell uname -m)),gcc,gcc-x86-64-linux-gnu)
+PACKAGES_static-arm64 := $(if $(filter aarch64,$(shell uname -m)),gcc,gcc-aarch64-linux-gnu)
+PACKAGES_static-armhf := gcc-arm-linux-gnueabihf
 PACKAGES_qemu := qemu-user-static
-PACKAGES_qemu-shared := qemu-user
 triplet_amd64 := x86_64-linux-gnu
 triplet_arm64 := aarch64-linux-gnu
 triplet_armhf := arm-linux-gnueabihf
@@ -17,18 +16,17 @@ triplet_armhf := arm-linux-gnueabihf
 static_dir  = build/static/$(ARCH)
 static_root = $(CURDIR)/build/deb/sysroot-static-$(ARCH)
 static_names = quorate-probe $(if $(filter armhf,$(ARCH)),,quorate-coordinator quorate)
-# Debian 13's archives have a 64-bit off_t and time_t on armhf too, and so must all code that is linked with them.
-static_sizes := -D_FILE_OFFSET_BITS=64 -D_TIME_BITS=64
 
-# The compiler's run-time library comes from the sysroot too, so that the programs are made of one release of Debian.
+# The compiler is Debian's, because the bill of materials names the package of its run-time library.
+# time_t keeps the size that Debian's archives were compiled with, which on armhf is 32 bits.
 static: | build/deps/static $$(if $$(triplet_$$(ARCH)),build/deps/static-$$(ARCH))
 	$(if $(triplet_$(ARCH)),,$(error ARCH=$(ARCH) is not supported; accepted: amd64, arm64, armhf))
-	$(Q)sh packaging/static/libraries.sh $(ARCH) "$(static_sizes)"
+	$(Q)sh packaging/static/libraries.sh $(ARCH)
 	+$(Q)$(MAKE) static-programs ARCH=$(ARCH) SANITIZE= QUICK= BUILD=$(static_dir) \
-		CC="clang-22 --target=$(triplet_$(ARCH)) --gcc-toolchain=$(static_root)/usr --sysroot=$(static_root)" \
+		CC="clang-22 --target=$(triplet_$(ARCH)) --gcc-toolchain=/usr --sysroot=$(static_root)" \
 		PKG_CFLAGS="-isystem $(static_dir)/include -isystem $(static_root)/usr/include/$(triplet_$(ARCH)) -isystem $(static_root)/usr/include \
 			-isystem $(static_root)/usr/include/glib-2.0 -isystem $(static_archives)/glib-2.0/include" \
-		CFLAGS="$(STATIC_OPTIMIZE) -ffunction-sections $(static_sizes) -DSD_JOURNAL_SUPPRESS_LOCATION= -ffile-prefix-map=$(CURDIR)/="
+		CFLAGS="$(STATIC_OPTIMIZE) -ffunction-sections -D_FILE_OFFSET_BITS=64 -DSD_JOURNAL_SUPPRESS_LOCATION= -ffile-prefix-map=$(CURDIR)/="
 static-all:
 	+$(Q)for arch in $(STATIC_ARCHES); do $(MAKE) static ARCH=$$arch || exit 1; done
 
@@ -49,10 +47,10 @@ $(BUILD)/static/quorate-coordinator: $(call obj,coordinator/main.c packaging/sta
 $(BUILD)/static/quorate: $(call obj,$(SRC_quorate) build/static/system_files.c) $(call lib,cli core proto)
 $(call obj,packaging/static/postgres.c): OWN_CFLAGS = $(LIBPQ_CFLAGS)
 
-# Debian's glibc has no static PIE for armhf.
+# The sysroot precedes the cross compiler's own C library, which gets no security updates. Its glibc has no static PIE for armhf.
 # The programs are linked each time, because a user may have replaced an archive.
-STATIC_LIBS := curl nanomsg cares nghttp2 nghttp3 ngtcp2_crypto_ossl ngtcp2 event_openssl event_pthreads event_extra event_core ssl crypto \
-	jansson sqlite3 glib-2.0 sysprof-capture-4 yaml pcre2-8 z psl idn2 unistring brotlidec brotlicommon zstd resolv m
+STATIC_LIBS := curl nanomsg cares nghttp2 event_openssl event_pthreads event_extra event_core ssl crypto jansson sqlite3 glib-2.0 yaml \
+	pcre2-8 z psl idn2 unistring brotlidec brotlicommon zstd resolv m
 static_archives = $(static_root)/usr/lib/$(triplet_$(ARCH))
 $(addprefix $(BUILD)/static/,quorate-probe quorate-coordinator quorate): $(static_common) FORCE
 	@mkdir -p $(@D)
@@ -68,6 +66,6 @@ build/hosts/.done: tests/systems/hosttree.sh | build/deps/hosts
 	$(Q)sh $< && touch $@
 
 STATIC_TESTS := $(STATIC_ARCHES:%=static_%) $(addprefix static_alert_,$(filter-out armhf,$(STATIC_ARCHES))) static_resolver static_setup static_release \
-	static_kernel $(if $(filter armhf,$(STATIC_ARCHES)),static_2038) loading_static
+	loading_static
 check-static: static-all | build/deps/qemu build/deps/e2e build/deps/peers-basic
 	+$(Q)$(MAKE) e2e TEST="$(STATIC_TESTS)"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What the large ClientHello and HTTP/3 cost, with this host's libraries and with those of the static probe (`make http3-libraries`)."""
+"""What the large ClientHello and HTTP/3 cost, with this host's libraries and with Debian 13's (`make http3-libraries`)."""
 import functools
 import glob
 import json

@@ -8,7 +8,7 @@ import time
 
 from fleet import HERE, Fleet
 from hosts import Host
-from lab import ROOT, Api, Lab, check, equal, read, wait_for, write
+from lab import ROOT, Api, check, equal, read, wait_for, write
 from needs import needs
 from peers import Network, run
 from playbook import local
@@ -151,41 +151,6 @@ def stage_remove(fleet):
     equal(fleet.connect().api.items("/api/v1/probes"), [], "registered probes")
     equal(sorted(fleet.other.files() ^ fleet.bare), [], "files that differ on the host without apt")
     equal(fleet.other.sh("grep -h quorate /etc/passwd /etc/group; pgrep quorate", ok=False), "", "users and processes")
-
-
-@needs("netns", "root", "hosts", "by_name", limit=1800)
-def test_ansible_static_instead(lab: Lab) -> None:
-    """quorate_probe_install replaces the package by the static probe, and back. The probe keeps its token, and votes."""
-    fleet = Mixed(lab)
-    host, fleet.probe_names = fleet.debian, ["debian-1"]
-    fleet.run("deploy", "site")
-    fleet.wait_votes()
-
-    def identity() -> tuple[str, str]:
-        return host.sh("sha256sum /var/lib/quorate-probe/token"), configuration(host)
-
-    def running() -> str:
-        return str(host.sh(f"sha256sum </proc/{host.pid('quorate-probe')}/exe").split()[0])
-
-    def change(log: str, install: str, binary: str) -> None:
-        fleet.variables["quorate_probe_install"] = install
-        fleet.run(log, "site", "--tags", "probes")
-        fleet.wait_votes()
-        equal((running(), identity(), host.sh("systemctl is-enabled quorate-probe")), (binary, before, "enabled"), f"the probe after {log}")
-
-    before, packaged = identity(), running()
-    broken = write(os.path.join(fleet.static, "quorate-probe-99.0.0-linux-" + fleet.binary.rpartition("-")[2]), "#!/bin/sh\nexit 1\n")
-    recap = fleet.run("broken", "site", "--tags", "probes", fails=True, quorate_probe_install="static")
-    check("restored, and it runs again" in recap.text, recap.text[-4000:])
-    equal((running(), host.sh("dpkg --verify quorate-probe | grep -v /usr/share/", ok=False)), (packaged, ""), "the package after a broken binary")
-    os.remove(broken)
-
-    change("static", "static", run("sha256sum", fleet.binary).split()[0])
-    host.sh("dpkg --purge quorate-probe && apt-get -y autoremove --purge")  # as an operator who tidies up
-    host.sh("test -s /etc/ssl/certs/ca-certificates.crt && systemctl restart quorate-probe")
-    equal(identity(), before, "token and configuration after the tidying")
-    equal(fleet.run("again", "site", "--tags", "probes").sum("changed"), 0, "changes of a second run")
-    change("package", "package", packaged)
 
 
 @needs("netns", "root", "hosts", "by_name", limit=5400)

@@ -19,11 +19,10 @@ import time
 import urllib.request
 
 from hosts import Host
-from lab import ROOT, WAIT_S, Child, Lab, check, equal, free_port, read, wait_for, write
+from lab import ROOT, WAIT_S, Child, check, equal, free_port, read, wait_for, write
 from names import Unbound
 from needs import needs
 from peers import Network, Nginx, certificates, server
-from test_clock import faketime
 from test_email import PASSWORD, MailServer
 from test_hosts_manual import as_user, block
 
@@ -34,7 +33,6 @@ BUNDLES = {"Debian": "etc/ssl/certs/ca-certificates.crt", "RHEL": "etc/pki/ca-tr
 TEXTS = {"Shift_JIS": "営業中ｶﾅ", "EUC-JP": "営業中丂", "ISO-2022-JP": "営業中", "EUC-KR": "영업중", "Big5": "營業中", "windows-1252": "geöffnet €",
          "KOI8-R": "открыто", "UTF-16LE": "営業中😀", "UTF-16BE": "営業中😀", "GBK": "营业中"}
 PROGRAMS = ("quorate-coordinator", "quorate-probe", "quorate")
-KERNELS = {"amd64": "3.2.0", "arm64": "3.7.0", "armhf": "3.2.0"}  # in the ABI note of Debian 12's crt1.o
 DAYS = 20 * 365  # beyond a time_t of 32 bits
 
 
@@ -220,39 +218,6 @@ def test_static_arm64(lab):
 def test_static_armhf(lab):
     """The same for 32-bit ARM."""
     run_static(lab, "armhf")
-
-
-@needs("netns", "root", "by_name")
-def test_static_kernel(lab: Lab) -> None:
-    """No program declares a newer kernel than Debian 12's C library does, and the probe works with the system calls of Linux 3.17."""
-    programs = glob.glob(f"{ROOT}/build/static/quorate*-linux-*")
-    check(built("quorate-probe", native()) in programs, f"the programs: {programs}")
-    for path in programs:
-        notes = subprocess.check_output(["readelf", "--notes", path], text=True)
-        equal(re.findall(r"OS: Linux, ABI: (\S+)", notes), [KERNELS[path.rpartition("-")[2]]], f"the kernel that {path} declares")
-    ca, *tls = certificates(lab, days=DAYS, names="DNS:shop.test,DNS:door.test")
-    url, root = start_servers(lab, tls), Root(lab, native())
-    old_kernel = [sys.executable, ROOT + "/tests/e2e/old_kernel.py"]
-    newer = subprocess.run([*old_kernel, sys.executable, "-c", "import os; os.pidfd_open(1)"], capture_output=True, text=True)
-    check("not implemented" in newer.stderr, f"a call of Linux 5.3: {newer.stderr}")
-    root.enter[:0] = root.argv[:0] = old_kernel
-    checks(root, url, ca)
-    joins_and_votes(lab, root, url, tls)
-
-
-@needs("netns", "root", "qemu_shared", "by_name")
-def test_static_2038(lab: Lab) -> None:
-    """The probe for armhf, and its OpenSSL, tell the time after 2038. libfaketime sets the clock of a dynamically linked qemu."""
-    ca, *tls = certificates(lab, days=DAYS)
-    port, expiry = free_port(), time.gmtime().tm_year + DAYS // 365
-    Nginx(lab, "site", [server(f"127.0.0.1:{port}", "return 200;", tls)]).start(("127.0.0.1", port))
-    for year, expected in ((2039, "up"), (expiry + 1, "tls.expired")):
-        env = {"LD_PRELOAD": faketime(), "FAKETIME": f"@{year}-06-15 12:00:00", "DONT_FAKE_MONOTONIC": "1", "SSL_CERT_FILE": ca}
-        done = subprocess.run(["/usr/bin/qemu-arm", built("quorate-probe", "armhf"), "check", "-o", "ndjson", "--allow", "127.0.0.0/8", "--timeout", "50s",
-                               f"https://127.0.0.1:{port}/"], env=env, capture_output=True, text=True, timeout=2 * WAIT_S)
-        check(f'"{year}-06-15T' in done.stdout, f"the time of a check in {year}: {done}")
-        result = json.loads(done.stdout)
-        equal("up" if result["verdict"] == "up" else result["reason"], expected, f"a check in {year}: {result}")
 
 
 def answer_queries(lab, server, zone):
@@ -479,17 +444,7 @@ def test_static_release(lab):
     check({"glib2.0", "sqlite3", "preact"} <= coordinator - probe, f"what the probe lacks: {coordinator - probe}")
     notices = read(files["quorate-coordinator"] + ".licenses.txt")
     check(re.search(r"glib2\.0 \S+: LGPL", notices) and "preact" in notices, "the coordinator's licences")
-    for library in ("nghttp3", "ngtcp2"):
-        check(library in probe and re.search(rf"{library} \S+: MIT", read(files["quorate-probe"] + ".licenses.txt")), f"{library} in the probe's lists")
-    versions = {entry["name"]: entry.get("versionInfo", "").partition("-")[0] for entry in entries.values()}
-    check(versions["openssl"].startswith("3.5."), f"OpenSSL in {versions}")
-    with open(files["quorate-probe"], "rb") as program:
-        content = program.read()
-    for library, prefix in (("curl", "libcurl/"), ("openssl", "OpenSSL "), ("ngtcp2", ""), ("nghttp3", "")):
-        check(f"{prefix}{versions[library]}".encode() in content, f"{library} {versions[library]} in the probe itself")
-    release = next(entry for entry in entries.values() if entry["name"] == "curl")["versionInfo"].partition("~bpo")[2].partition("+")[0]
-    links = [(r["spdxElementId"], r["relatedSpdxElement"]) for r in document["relationships"]]
-    equal(len(set(links)), len(links), "distinct relationships")
+    release = platform.freedesktop_os_release()["VERSION_ID"]
     equal(entries["SPDXRef-OperatingSystem-debian"]["versionInfo"], release, "the release, for Trivy")
     purls = [ref["referenceLocator"] for entry in entries.values() for ref in entry.get("externalRefs", [])]
     equal([purl for purl in purls if purl.startswith("pkg:deb/debian/") and f"?distro=debian-{release}" not in purl], [], "purls without it, for Grype")

@@ -79,7 +79,7 @@ argument_specs:
         default: 60
       quorate_probe_install:
         description:
-          - Whether the host gets the Debian package or the static binary. A change keeps the probe's token and configuration.
+          - Whether the host gets the Debian package or the static binary.
           - C(auto) chooses the binary for hosts without apt, for Debian before 12, for Ubuntu before 24.04, and for 32-bit ARM.
         type: str
         choices: [auto, package, static]
