@@ -66,6 +66,6 @@ build/hosts/.done: tests/systems/hosttree.sh | build/deps/hosts
 	$(Q)sh $< && touch $@
 
 STATIC_TESTS := $(STATIC_ARCHES:%=static_%) $(addprefix static_alert_,$(filter-out armhf,$(STATIC_ARCHES))) static_resolver static_setup static_release \
-	loading_static
+	static_tolerance loading_static
 check-static: static-all | build/deps/qemu build/deps/e2e build/deps/peers-basic
 	+$(Q)$(MAKE) e2e TEST="$(STATIC_TESTS)"

@@ -174,6 +174,8 @@ static char *make_value(const struct field *f)
 	case FIELD_LIST:
 		return mem_strdup(f->word ? f->word_form : "YAML");
 	case FIELD_CUSTOM:
+		if (strcmp(f->custom->json_schema, "{\"type\": \"boolean\"}") == 0)
+			return NULL;
 		return accepts_true(f) ? mem_strdup("[N]")
 		       : is_number(f)  ? mem_strdup("N")
 				       : value_placeholder(f);

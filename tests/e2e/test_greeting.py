@@ -42,6 +42,9 @@ def test_greeting_size(lab):
     cases = [(name, option, {**monitor, "request": {**monitor["request"], "post_quantum": option}})
              for name, monitor in monitors.items() for option in (None, True, False)]
     problems = []
+    for flag, status in (("--post-quantum", 2), ("--no-post-quantum", 0)):
+        done = world.execute([PROGRAM, "check", "--allow", narrow_address, "tls", flag, f"{narrow}:465"])
+        equal(done.returncode, status, f"{flag}: {done.stdout}{done.stderr}")
     for libraries, world.program in probes(lab).items():
         for (name, option, _), result in zip(cases, world.check([monitor for *_, monitor in cases])):
             if (result["reason"] != "ok") != (name in AS_BROWSERS if option is None else option):

@@ -220,6 +220,22 @@ def test_static_armhf(lab):
     run_static(lab, "armhf")
 
 
+@needs("by_name")
+def test_static_tolerance(lab):
+    """The static probe accepts responses that Chromium shows and that libcurl 8.23 rejects. The server is a mock."""
+    heads = [b"HTTP/1.1 200 OK\r\nX: a\r", b"HTTP/1.1  200 OK", b"HTTP/1.1 200 OK\r\nContent-Length: 2;", b"HTTP/1.1 200 OK\r\nTransfer-Encoding: none"]
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        listener.settimeout(WAIT_S)
+        for head in heads:
+            probe = subprocess.Popen([built("quorate-probe", native()), "check", "--allow", "127.0.0.0/8", "--timeout", "50s",
+                                      f"http://127.0.0.1:{listener.getsockname()[1]}/"], stdout=subprocess.PIPE, text=True)
+            with listener.accept()[0] as client:
+                client.recv(4096)
+                client.sendall(head + b"\r\n\r\nok")
+            said = probe.communicate()[0]
+            equal(probe.returncode, 0, f"{head!r}: {said}")
+
+
 def answer_queries(lab, server, zone):
     """Serves ZONE, which maps a name and a type to an address, to a response code, or to None for no response. unbound cannot drop single queries."""
     def serve():
