@@ -177,11 +177,11 @@ def test_dashboard_pickers(lab: Lab) -> None:
     equal(must("GET", f"{V1}/organizations/acme")["time_zone"], "Europe/Berlin", "the time zone")
 
     for section, items, name, label, entry, key, value in (
-        ("contacts", "people", "yuki", "Other channels", "pager", "channels", ["mail", "pager"]),
-        ("routes", "groups", "team", "Members", "Yuki Sato", "members", ["mail", "yuki"]),
-        ("routes", "routes", "all", "Notify", "team", "to", ["mail", "team"]),
+        ("settings/contacts", "people", "yuki", "Other channels", "pager", "channels", ["mail", "pager"]),
+        ("notifications", "groups", "team", "Members", "Yuki Sato", "members", ["mail", "yuki"]),
+        ("notifications", "routes", "all", "Notify", "team", "to", ["mail", "team"]),
     ):
-        unfold(browser, f"/settings/{section}?org=acme&list={items}&edit={name}")
+        unfold(browser, f"/{section}?org=acme&list={items}&edit={name}")
         pick(browser, label, entry)
         (save_route if items == "routes" else save)(browser)
         equal(must("GET", f"{V1}/receivers/acme")[items][0][key], value, f"the {key} of {name}")
