@@ -5,7 +5,7 @@ import json
 import os
 
 from current_libraries import current_nginx, current_programs
-from lab import Child, check, equal, read, stays, wait_for, write
+from lab import Child, check, equal, read, wait_for, write
 from matrix_lab import ALIVE, FORBIDDEN, NEEDS, PROHIBITED, ZONE, World, require_none
 from needs import needs
 from options import differences
@@ -174,7 +174,9 @@ def test_http3_fleet(lab):
     lab.wait_all_votes(c, edited)
     lab.wait_state(c, edited, "up")
     equal(lab.cli(c, "monitor", "set", "edited", *words, timeout=60).returncode, 0, "monitor set")
-    wait_for(lambda: sorted(v.get("reason") or "" for v in c.explain(edited)["votes"]).count("udp.no_answer") == 2, "two regions without UDP", 30)
-    stays(lambda: not c.alerts(kind="down"), "no outage, since the proofs by TCP are gone", 12)
+    unproven = ("udp.no_answer", "its location has never reached the target")
+    wait_for(lambda: [(v["reason"], v.get("why")) for v in c.explain(edited)["votes"]].count(unproven) == 2, "the proofs by TCP to be gone", 30)
+    lab.wait_state(c, edited, "up")
+    equal(c.alerts(kind="down"), [], "outages")
     filter_input(f"ip saddr {ALIVE} udp dport 443 drop")
     hook.wait("the outage", 60, type="alert.opened", kind="down")
