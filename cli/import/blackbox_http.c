@@ -338,8 +338,11 @@ void blackbox_http(struct import *im, const json_t *options, const char *target)
 	char *url = url_is_http(target) ? mem_strdup(target) : mem_printf("http://%s", target);
 
 	if (import_flag(json_object_get(options, "enable_http3")) == 1) {
-		char *secure = mem_printf("https://%s", url_after_scheme(url)); /* as it does */
+		char *secure = mem_printf("https://%s", url_after_scheme(url));
 
+		if (!url_is_https(url))
+			import_report_field(im, IMPORT_APPROXIMATED, "target", NULL,
+				"with enable_http3, the exporter changes http:// to https://, and so does the import");
 		free(url);
 		url = secure;
 		import_set(im, "request.http_version", json_string("3"));

@@ -22,8 +22,9 @@ def quic_server(address, body, tls, port=443):
     return server(f"{address}:{port}", f"listen {address}:{port} quic; http2 on; {body}", tls)
 
 
-def start_caddy(lab, address, tls):
-    routes = [{"handle": [{"handler": "static_response", "body": "by {http.request.proto}"}]}]
+def start_caddy(lab, address, tls, files):
+    routes = [{"match": [{"path": ["/*.html"]}], "handle": [{"handler": "encode", "encodings": {"gzip": {}}}, {"handler": "file_server", "root": files}]},
+              {"handle": [{"handler": "static_response", "body": "by {http.request.proto}"}]}]
     conf = write(lab.file("caddy.json"), json.dumps({"admin": {"disabled": True, "config": {"persist": False}}, "apps": {
         "http": {"servers": {"s": {"listen": [f"{address}:443"], "automatic_https": {"disable": True}, "tls_connection_policies": [{}], "routes": routes}}},
         "tls": {"certificates": {"load_files": [{"certificate": tls[0], "key": tls[1]}]}}}}))
@@ -62,7 +63,8 @@ def start_world(lab):
         quic_server(nginx, pages, world.certificate(["other.example"]), 8441), quic_server(nginx, f"quic_retry on; {pages}", world.good, 8442),
         quic_server(nginx, "ssl_reject_handshake on;", world.good, 8443),
         quic_server(nginx, f"ssl_verify_client on; ssl_client_certificate {world.ca}; {pages}", world.good, 8444)]).start((nginx, 443))
-    start_caddy(lab, caddy, world.good)
+    write(f"{world.files}/page.html", "<p>text</p>" * 1000)
+    start_caddy(lab, caddy, world.good, world.files)
     filter_input(f"ip daddr {dark} udp dport 443 drop")
     return world
 
@@ -87,6 +89,7 @@ CASES = {
     "a Retry packet": (monitor("nginx", ":8442/"), WORKS),
     "3 MB": (monitor("nginx", "/big", {"body_contains": "needle"}), "ok"),
     "HEAD": (monitor("nginx", method="HEAD"), WORKS),
+    "HEAD, to which Caddy 2.6 sends an empty gzip body": (monitor("caddy", "/page.html", method="HEAD"), WORKS),
     "POST": (monitor("caddy", method="POST", body="x" * 30000), WORKS),
     "status 502": (monitor("nginx", "/502"), "http.status"),
     "a redirect within the origin": (monitor("nginx", "/self", BY_QUIC), WORKS),
