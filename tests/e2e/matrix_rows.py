@@ -123,7 +123,9 @@ def several_hosts(w: World) -> Iterator[Row]:
               reason=fails, evidence="tls.wrong_name")
     yield row("too few work", w.host, nameless, dead_too, needed=2, reason="dns.no_address", evidence=f"as does {dead_too}; 1 of 3 hosts work, 2 must",
               timeout_s=BRIEF_S)
-    yield row("one is forbidden", w.host, w.name("fenced", FORBIDDEN), reason="internal.policy", why=POLICY)
+    fenced = w.name("fenced", FORBIDDEN)
+    yield row("a spare one is forbidden", w.host, fenced, reason=fails, evidence=f"{fenced} is not checked")
+    yield row("a needed one is forbidden", w.host, fenced, needed=2, reason="internal.policy", why=POLICY)
 
 
 def names(w: World) -> Iterator[Row]:
