@@ -68,6 +68,17 @@ static bool expects_votes(
 	return false;
 }
 
+/* One of two seats suffices for "up", but the other one may not be able to check the target. */
+static bool most_have_reported(const json_t *explanation)
+{
+	const json_t *votes = json_object_get(explanation, "votes"), *vote;
+	size_t i, n = 0;
+
+	json_array_foreach (votes, i, vote)
+		n += first_report_has_result(vote);
+	return 2 * n > json_array_size(votes);
+}
+
 /* Adds M to the report. Returns false if it needs more time. After a failure all votes are awaited,
  * because they show whether the failure is regional. Any vote can show that of one host. */
 static bool examine(struct waiting *w, const struct monitor *m)
@@ -77,7 +88,8 @@ static bool examine(struct waiting *w, const struct monitor *m)
 	int decision = member_enum(explanation, "decision", decision_names, DECISION_UNDETERMINED);
 	int64_t limit_ms = min_i64(
 		m->timeout_ms + check_traits(m->type)->max_delay_ms + MARGIN_MS, WAIT_MAX_MS);
-	bool works = decision == DECISION_UP || decision == DECISION_DEGRADED;
+	bool works = (decision == DECISION_UP || decision == DECISION_DEGRADED) &&
+		     most_have_reported(explanation);
 	bool is_awaited =
 		(!works || monitor_has_other_hosts(m)) && expects_votes(c, &m->id, explanation);
 	bool is_done = !is_awaited || clock_now_ms() - w->started_at_ms >= limit_ms;
