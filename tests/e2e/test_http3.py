@@ -12,6 +12,7 @@ from options import differences
 from peers import Receiver, port_open, run, server
 from released import Released
 from test_greeting import filter_input
+from test_pages import HTTP3_EXAMPLE, blocks
 from test_quic import CADDY
 
 BODY_MAX_BYTES = 100000
@@ -166,6 +167,9 @@ def test_http3_fleet(lab):
     users = {"a": 0, "b": 1, "c": 2}  # the firewall tells the probes apart by their groups
     lab.wait_connected(c, *(current_programs(lab).run(lab.probe(c, f"{region}-1", region, prefix=["setpriv", f"--regid={gid}", "--clear-groups"], **options)).start()
                             for region, gid in users.items()))
+    example, = (text for _, _, text in blocks("docs/check-types.md") if text.startswith(HTTP3_EXAMPLE))
+    done = lab.cli(c, "apply", "--dry-run", "-f", "-", input=example)
+    equal(done.returncode, 0, f"the example of the manual: {done.stderr}")
     done = lab.cli(c, "monitor", "add", "away", "--http", f"https://nginx.{ZONE}/away", *words, timeout=60)
     check(f"the page of shop.{ZONE} comes over TCP" in done.stdout + done.stderr, f"the notice: {done.stdout}{done.stderr}")
     equal([(r["probe"], r["why"]) for r in c.explain("away")["refusals"]], [("old-1", "has no HTTP/3")], "the refusals")

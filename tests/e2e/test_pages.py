@@ -19,6 +19,7 @@ COORDINATOR, PROBE, MONITORS = "/etc/quorate/coordinator.yml", "/etc/quorate/pro
 
 
 PAGES = sorted(os.path.relpath(p, ROOT) for folder in ("", "docs", "ansible", "tests") for p in glob.glob(os.path.join(ROOT, folder, "*.md")))
+HTTP3_EXAMPLE = "monitors:\n  - name: shop over HTTP/3"  # these probes lack HTTP/3; test_http3.py applies it
 DOCKER_RECIPE = ("# /etc/quorate/docker.yml", "sudo quorate discover -c /etc/quorate/docker.yml")  # test_docker_discovery.py follows it
 
 
@@ -191,7 +192,7 @@ def test_page_monitors(lab: Lab) -> None:
     write("/etc/prometheus/targets/web.yml", "- targets: [shop.example.com]\n  labels: {team: web}\n")
     pin = json.loads(m.sh("quorate door show -o json", "the pin"))["pin"]
     for name in ("monitors", "check-types", "discovery", "organizations", "heartbeats", "maintenance", "migrating"):
-        Page(m, f"docs/{name}.md", [("2026-12-24", to_come), (PIN, pin)]).follow(skip=DOCKER_RECIPE)
+        Page(m, f"docs/{name}.md", [("2026-12-24", to_come), (PIN, pin)]).follow(skip=(*DOCKER_RECIPE, HTTP3_EXAMPLE))
     wait_for(lambda: "web shop.example.com" in m.sh("quorate monitor list --label team=web", "the list"), "the monitor that was discovered")
     m.sh("systemctl stop quorate-discover", "the end of the discovery")
     equal(m.told_elsewhere(), {}, "what the laboratory cannot run")
