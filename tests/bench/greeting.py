@@ -7,7 +7,7 @@ import os
 import sys
 
 from ground import ROOT, SERVER, Ground, free_port, on, program
-from report import COUNTED, QUICK, cpu_time, figure, goal, measure, ratio, table
+from report import QUICK, goal, measure, ratio, table
 
 SYSROOT = os.path.join(ROOT, "build/deb/sysroot-http3")
 
@@ -39,15 +39,10 @@ def greeting(g: Ground) -> None:
         if found.get("failed"):
             sys.exit(f"bench: checks with {request} have failed")
         return found
-    rows = {"small ClientHello": ("quorate", functools.partial(checks, [], post_quantum=False)),
-            "padded ClientHello": ("padded", functools.partial(checks, [])),
-            "OpenSSL 3.5, small ClientHello": ("3.5, small", functools.partial(checks, loader(), post_quantum=False)),
-            "OpenSSL 3.5, ML-KEM": ("3.5, ML-KEM", functools.partial(checks, loader())),
-            "OpenSSL 3.5, ML-KEM, HTTP/3": ("3.5, HTTP/3", functools.partial(checks, loader(), http_version="3"))}
-    found = measure(dict(rows.values()))
+    found = measure({"quorate": functools.partial(checks, [], post_quantum=False),
+                     "padded": functools.partial(checks, []),
+                     "3.5, small": functools.partial(checks, loader(), post_quantum=False),
+                     "3.5, ML-KEM": functools.partial(checks, loader()),
+                     "3.5, HTTP/3": functools.partial(checks, loader(), http_version="3")})
     table("HTTPS, P-256: the ClientHello and HTTP/3", found)
     goal("padded ÷ small ClientHello", ratio(found, "padded", "quorate"), 1.03)
-    for row, (name, _) in rows.items():
-        if not COUNTED:
-            figure(row, cpu_time(found[name]), "CPU time", "greeting")
-            figure(row, f"{ratio(found, name, 'quorate'):.2f}", "÷ first row", "greeting")
