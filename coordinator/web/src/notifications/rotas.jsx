@@ -158,9 +158,17 @@ function Schedule({ receivers, name, reload, isUnused }) {
   );
   const [period, propose] = useState(/** @type {Partial<Shift> | null} */ (null)),
     [feed, showFeed] = useState('');
+  // A cancelled override ends at the coordinator's present, which present() may not have reached yet.
+  const [cancelled, setCancelled] = useState(/** @type {string[]} */ ([]));
+  /** @param {string} exception */
+  const cancel = async (exception) => {
+    await send('DELETE', `/rotas/${id}/exceptions/${exception}`);
+    setCancelled((before) => [...before, exception]);
+    return reload();
+  };
   if (!rota) return <Problem error={error} />;
   const words = (/** @type {string} */ who) => recipientWords(receivers, who);
-  const overrides = (rota.exceptions ?? []).filter((e) => e.id && Date.parse(e.to) > present());
+  const overrides = (rota.exceptions ?? []).filter((e) => e.id && !cancelled.includes(e.id) && Date.parse(e.to) > present());
   /** @param {Date} from @param {Date} to */
   const pick = (from, to) => propose({ from: +from > present() ? from.toISOString() : undefined, to: to.toISOString() });
   const actions = (
@@ -200,9 +208,7 @@ function Schedule({ receivers, name, reload, isUnused }) {
             words(e.who),
             when(e.from),
             when(e.to),
-            may('responder') && (
-              <Do sure text={t('rota_cancel_override')} act={() => send('DELETE', `/rotas/${id}/exceptions/${e.id}`).then(reload)} />
-            ),
+            may('responder') && <Do sure text={t('rota_cancel_override')} act={() => cancel(e.id ?? '')} />,
           ]}
         />
       )}
