@@ -38,6 +38,7 @@
 #include "proto/base/service.h"
 #include "proto/base/journal.h"
 #include "proto/base/plural.h"
+#include "quorate/minmax.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -99,12 +100,34 @@ static void reload_cb(void *arg, int signal)
 	service_reloaded(&d->service);
 }
 
+static void set_tick(struct daemon *d)
+{
+	int64_t in_ms = clock_jump_interval_ms(&d->clock_jump);
+	if (d->agent && !d->stopping)
+		in_ms = min_i64(in_ms, d->notice_at_ms - clock_now_ms());
+	timer_set(&d->tick, in_ms);
+}
+
 static void tick_cb(void *arg)
 {
 	struct daemon *d = arg;
 	daemon_detect_clock_jump(d);
 	daemon_notice_changes(d);
-	timer_set(&d->tick, CLOCK_JUMP_TICK_MS);
+	set_tick(d);
+}
+
+/* A stall falsifies only checks that run, also those of anchors, so an idle probe may sleep. */
+static void idle_cb(void *arg, bool is_idle)
+{
+	struct daemon *d = arg;
+	daemon_detect_clock_jump(d);
+	d->clock_jump.is_idle = is_idle;
+	set_tick(d);
+}
+
+static void reporting_cb(void *arg)
+{
+	daemon_detect_clock_jump(arg);
 }
 
 /* ---- start and end */
@@ -143,6 +166,7 @@ static int open_parts(struct daemon *d)
 	d->resolver_guard = resolver_guard_new(
 		d->loop, engine_resolver(d->engine), daemon_after_resolver_guard_cb, d);
 	engine_on_late(d->engine, daemon_late_cb, d);
+	engine_on_idle(d->engine, idle_cb, d);
 	d->tracer = tracer_new(d->loop, d->engine, daemon_traced_cb, d);
 	engine_set_proxies(d->engine, &d->conf.proxies);
 	d->programs = bounds_open_programs(&d->conf, d->loop);
@@ -175,6 +199,7 @@ static int open_parts(struct daemon *d)
 		.address = daemon_address_cb,
 		.silent = daemon_silent_cb,
 		.late = daemon_response_late_cb,
+		.reporting = reporting_cb,
 		.arg = d};
 	if (agent_open(&d->agent, d->loop, &config, &hooks))
 		return -1;
@@ -255,6 +280,7 @@ static void watch(struct daemon *d)
 	timer_init(&d->stop, d->loop, stop_now, d);
 	struct clock_pair at = clock_read_both();
 	clock_jump_init(&d->clock_jump, at.now_us / 1000, at.wall_us / 1000);
+	d->clock_jump.is_idle = true;
 	timer_set(&d->tick, CLOCK_JUMP_TICK_MS);
 	service_start(&d->service, d->loop, status_cb, d);
 }
@@ -262,6 +288,8 @@ static void watch(struct daemon *d)
 static void unwatch(struct daemon *d)
 {
 	service_stop(&d->service);
+	if (d->engine)
+		engine_on_idle(d->engine, NULL, NULL);
 	loop_signal_stop(&d->on_term);
 	loop_signal_stop(&d->on_int);
 	loop_signal_stop(&d->on_hup);

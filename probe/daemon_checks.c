@@ -53,10 +53,12 @@ void daemon_detect_clock_jump(struct daemon *d)
 	if (kind == CLOCK_JUMP_NONE)
 		return;
 	log_warning("probe.tilt kind=%s gap_ms=%" PRId64, clock_jump_names[kind], gap_ms);
-	if (kind == CLOCK_JUMP_CLOCK && gap_ms > 0 && d->agent) {
+	bool slept = kind == CLOCK_JUMP_CLOCK && gap_ms > 0;
+	if (!d->agent)
+		return;
+	if (slept)
 		daemon_flush_held(d);
-		agent_age(d->agent, gap_ms);
-	}
+	agent_age(d->agent, slept ? gap_ms : 0);
 }
 
 static bool ran_across_jump(const struct daemon *d, const struct result *r, int64_t now_ms)

@@ -302,6 +302,9 @@ int64_t engine_checks_within(int64_t files);
  * goes on. */
 typedef void (*engine_late_fn)(void *arg, const struct job *job, int64_t waited_us);
 void engine_on_late(struct engine *engine, engine_late_fn fn, void *arg);
+/* Calls FN before a check begins while none runs, and when the last one has ended. */
+typedef void (*engine_idle_fn)(void *arg, bool is_idle);
+void engine_on_idle(struct engine *engine, engine_idle_fn fn, void *arg);
 /* New limits take effect with the next start. */
 void engine_set_limits(struct engine *engine, const struct engine_limits *limits);
 /* Changes engine_limits.memory_bytes alone. */

@@ -79,10 +79,13 @@ static void stop_running(struct engine *engine, const struct run *run)
 {
 	const struct run *first = engine->runs[STATE_RUNNING].first;
 	engine->held_bytes -= run->bytes;
-	if (first != NULL)
+	if (first != NULL) {
 		engine->lag.newest_at_us = first->prev->check.started_at_us;
-	else
-		lag_rest(&engine->lag);
+		return;
+	}
+	lag_rest(&engine->lag);
+	if (engine->on_idle != NULL)
+		engine->on_idle(engine->on_idle_arg, true);
 }
 
 static void set_state(struct run *run, enum engine_state to)
@@ -214,6 +217,10 @@ static void begin_one(struct run *run, int64_t now_us)
 	int64_t timeout_us = check->monitor->timeout_ms * 1000;
 	int64_t lookup_us = run->parts != NULL ? run->parts->lookup_us : 0;
 	char address[NET_ADDRESS_SIZE];
+	if (engine->on_idle != NULL && engine->runs[STATE_RUNNING].n == 0) {
+		engine->on_idle(engine->on_idle_arg, false);
+		now_us = clock_now_us(); /* a stall before the call was taken for harmless */
+	}
 	set_state(run, STATE_RUNNING);
 	check->started_at_us = now_us - lookup_us;
 	check->deadline_at_us = check->started_at_us + timeout_us;

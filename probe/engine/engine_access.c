@@ -19,6 +19,12 @@ void engine_on_late(struct engine *engine, engine_late_fn fn, void *arg)
 	engine->on_late_arg = arg;
 }
 
+void engine_on_idle(struct engine *engine, engine_idle_fn fn, void *arg)
+{
+	engine->on_idle = fn;
+	engine->on_idle_arg = arg;
+}
+
 void engine_trace(struct engine *engine, engine_trace_fn fn, void *arg)
 {
 	engine->trace = fn;

@@ -118,6 +118,8 @@ struct engine {
 	void *trace_arg;
 	engine_late_fn on_late; /* see engine_on_late(); NULL: no callback */
 	void *on_late_arg;
+	engine_idle_fn on_idle; /* see engine_on_idle(); NULL: no callback */
+	void *on_idle_arg;
 };
 
 /* ---- engine_parts.c */

@@ -162,6 +162,7 @@ static void on_welcome(struct agent *a, const struct welcome *welcome)
 	mem_set(&a->refusal, NULL);
 	agent_note_clock(a, welcome->now_wall_ms);
 	backlog_renew(&a->backlog);
+	agent_note_trouble(a);
 	change(a, AGENT_OPEN, "welcome");
 	/* So the first report is sent at once. */
 	a->reported_at_ms = a->opened_at_ms - a->heartbeat_ms;
@@ -196,6 +197,7 @@ static void on_nonsense(struct agent *a, enum link_stream stream, const char *wh
 		timer_set(&a->poll, NONSENSE_PAUSE_MS);
 	} else if (a->state == AGENT_OPEN) {
 		backlog_flight_return(&a->backlog);
+		agent_note_trouble(a);
 		a->not_before_ms = clock_now_ms() + NONSENSE_PAUSE_MS;
 		agent_plan_report(a);
 	} else {
@@ -229,6 +231,7 @@ static void on_silence(struct agent *a)
 	if (clock_now_ms() - a->unanswered_at_ms >= SILENT_MS)
 		tell_silence(a, LINK_REPORT);
 	backlog_flight_return(&a->backlog);
+	agent_note_trouble(a);
 	agent_plan_report(a);
 }
 
@@ -351,18 +354,6 @@ void agent_close(struct agent *a)
 	free(a);
 }
 
-void agent_add(struct agent *a, struct result *take, int64_t ended_at_ms)
-{
-	if (take->loop_lag_us > a->lag_us)
-		a->lag_us = take->loop_lag_us;
-	if (!a->backlog.waiting)
-		a->flush_at_ms = clock_now_ms() + FLUSH_MS;
-	backlog_add(&a->backlog, take, ended_at_ms);
-	if (!timer_is_set(&a->write))
-		agent_plan_write(a, 0);
-	agent_plan_report(a);
-}
-
 void agent_forget(struct agent *a, const struct id *monitor)
 {
 	backlog_forget(&a->backlog, monitor);
@@ -394,6 +385,8 @@ void agent_set_spool_max(struct agent *a, int64_t max_bytes)
 void agent_age(struct agent *a, int64_t gap_ms)
 {
 	backlog_age(&a->backlog, gap_ms);
+	agent_note_trouble(a);
+	agent_plan_report(a);
 }
 
 void agent_drain(struct agent *a, void (*done)(void *arg), void *arg)

@@ -43,6 +43,8 @@ struct agent_hooks {
 	/* A response on the report stream is late. The coordinator may be slow, or another one
 	 * may have taken over. May be NULL. */
 	void (*late)(void *arg);
+	/* A report is about to be made. This is the last moment for agent_age(). May be NULL. */
+	void (*reporting)(void *arg);
 	void *arg;
 };
 
@@ -71,7 +73,8 @@ void agent_set_self_test(struct agent *a, enum self_test state); /* sent with ea
 void agent_set_results_max(struct agent *a, int64_t results_max);
 /* Changes the size limit of the spool. Enabling or disabling the spool requires a restart. */
 void agent_set_spool_max(struct agent *a, int64_t max_bytes);
-/* The machine slept for GAP_MS, so results are older than the monotonic clock says. */
+/* The probe was disturbed. If the machine slept, results are GAP_MS older than the monotonic clock
+ * says; otherwise it is 0. */
 void agent_age(struct agent *a, int64_t gap_ms);
 /* Sends all remaining results. DONE is called once, when they are stored or at least seen by the
  * coordinator, or when there is no session. */

@@ -6,8 +6,8 @@
 
 #include "probe/link/agent.h"
 #include "probe/link/backlog.h"
+#include "probe/link/report_delay.h"
 
-#define FLUSH_MS 200 /* how long a result may wait for others to join the report */
 /* Old results in one report; the coordinator needs some milliseconds to read them. */
 #define HISTORY_MAX 250
 
@@ -38,6 +38,8 @@ struct agent {
 	struct timer report; /* the next report */
 	struct timer poll;   /* the next request for orders, after an invalid response */
 	int64_t reported_at_ms, flush_at_ms, not_before_ms, seen_retry_at_ms;
+	/* The coordinator may have no vote from the results up to this instant. */
+	int64_t troubled_at_ms;
 	int64_t unanswered_at_ms; /* when the first report without a response was sent */
 	int64_t took_ms;          /* how long the last response took */
 	size_t batch_max, batch;  /* results in a report: the limit, and those in the present one */
@@ -75,9 +77,9 @@ void agent_report_cb(void *arg);
 void agent_drop_traces(struct agent *a);
 void agent_drop_pictures(struct agent *a);
 void agent_on_receipt(struct agent *a, const struct receipt *receipt);
-/* Sets the timer of the next write to the spool: when the oldest result that is neither stored nor
- * on disk is old enough, but not before AT_LEAST_MS. */
-void agent_plan_write(struct agent *a, int64_t at_least_ms);
+/* Results may have missed the coordinator, or its votes may be stale. So nothing is held back now,
+ * and neither is the next result of each monitor. */
+void agent_note_trouble(struct agent *a);
 void agent_write_cb(void *arg);
 
 #endif

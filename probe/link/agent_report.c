@@ -9,6 +9,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "quorate/minmax.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -30,6 +31,60 @@ static void lower_to(int64_t *at_ms, int64_t candidate_at_ms)
 {
 	if (candidate_at_ms < *at_ms)
 		*at_ms = candidate_at_ms;
+}
+
+/* ---- the spool */
+
+/* Sets the timer of the next write: when the oldest result that is neither stored nor on disk is
+ * old enough, but not before NOT_BEFORE_MS. An earlier timer stays. */
+static void plan_write(struct agent *a, int64_t not_before_ms)
+{
+	int64_t at_ms = max_i64(backlog_spool_at_ms(&a->backlog), not_before_ms);
+	if (at_ms != INT64_MAX && (!timer_is_set(&a->write) || at_ms * 1000 < a->write.due_at_us))
+		timer_set_at(&a->write, at_ms * 1000);
+}
+
+/* A result that is held back until FLUSH_AT_MS gets as much time for its receipt as others. */
+static void plan_write_after(struct agent *a, int64_t flush_at_ms)
+{
+	bool is_held = flush_at_ms > clock_now_ms() + REPORT_DELAY_USUAL_MS;
+	plan_write(a, is_held ? flush_at_ms - REPORT_DELAY_USUAL_MS + BACKLOG_SPOOL_MS : 0);
+}
+
+void agent_write_cb(void *arg)
+{
+	struct agent *a = arg;
+	int64_t now_ms = clock_now_ms();
+	if (backlog_spool_at_ms(&a->backlog) <= now_ms)
+		backlog_spool(&a->backlog, now_ms);
+	plan_write(a, clock_now_ms() + SPOOL_TURN_MS);
+}
+
+/* ---- reports */
+
+void agent_add(struct agent *a, struct result *take, int64_t ended_at_ms)
+{
+	const struct backlog_entry *e = backlog_newest(&a->backlog, &take->monitor);
+	struct predecessor previous = {};
+	if (e)
+		previous = (struct predecessor){.result = e->result,
+			.before_ms = ended_at_ms - e->ended_at_ms,
+			.is_known = agent_is_heard(a) && e->ended_at_ms > a->troubled_at_ms};
+	int64_t flush_at_ms = ended_at_ms + report_delay_ms(take, &previous);
+	if (!a->backlog.waiting || flush_at_ms < a->flush_at_ms)
+		a->flush_at_ms = flush_at_ms;
+	if (take->loop_lag_us > a->lag_us)
+		a->lag_us = take->loop_lag_us;
+	backlog_add(&a->backlog, take, ended_at_ms);
+	plan_write_after(a, a->flush_at_ms);
+	agent_plan_report(a);
+}
+
+void agent_note_trouble(struct agent *a)
+{
+	a->troubled_at_ms = clock_now_ms();
+	lower_to(&a->flush_at_ms, a->troubled_at_ms + REPORT_DELAY_USUAL_MS);
+	plan_write(a, 0);
 }
 
 void agent_plan_report(struct agent *a)
@@ -102,6 +157,10 @@ void agent_report_cb(void *arg)
 {
 	struct agent *a = arg;
 	struct backlog_entry *entry[RESULTS_PER_REPORT_MAX];
+	if (a->hooks.reporting) {
+		a->hooks.reporting(a->hooks.arg);
+		timer_stop(&a->report); /* the hook may have added results */
+	}
 	int64_t now_ms = clock_now_ms(), lag_us = loop_lag_us(a->loop);
 	size_t n_history = now_ms >= a->seen_retry_at_ms ? a->history_max : 0;
 	if (lag_us > a->lag_us)
@@ -134,7 +193,7 @@ void agent_report_cb(void *arg)
 	a->reported_at_ms = now_ms;
 	if (a->silences == 0)
 		a->unanswered_at_ms = now_ms;
-	a->flush_at_ms = now_ms + FLUSH_MS;
+	a->flush_at_ms = now_ms + REPORT_DELAY_USUAL_MS;
 	/* Not repeated if they are lost, since the result of the check follows. */
 	a->n_suspicions = 0;
 	agent_drop_traces(a);
@@ -208,7 +267,7 @@ static void on_invalid(struct agent *a, const char *detail)
 		backlog_flight_return(&a->backlog);
 		a->batch_max = a->batch / 2;
 	}
-	a->not_before_ms = clock_now_ms() + FLUSH_MS;
+	a->not_before_ms = clock_now_ms() + REPORT_DELAY_USUAL_MS;
 }
 
 /* New votes have to wait for the response to the previous report. So if that takes long, there are
@@ -228,6 +287,8 @@ static void on_report_accepted(struct agent *a, bool stored)
 {
 	if (stored) {
 		backlog_flight_stored(&a->backlog);
+		timer_stop(&a->write); /* it was set for these results */
+		plan_write_after(a, a->backlog.waiting && !a->backlog.seen ? a->flush_at_ms : 0);
 		if (a->batch > 0)
 			/* The store works, so the other results can follow at once. */
 			a->seen_retry_at_ms = 0;
@@ -259,6 +320,8 @@ void agent_on_receipt(struct agent *a, const struct receipt *receipt)
 	agent_note_clock(a, receipt->now_wall_ms);
 	a->silence_told = false;
 	a->took_ms = clock_now_ms() - a->reported_at_ms;
+	if (receipt->status != RECEIPT_STORED)
+		agent_note_trouble(a);
 	switch ((enum receipt_status)receipt->status) {
 	case RECEIPT_STALE_SESSION:
 		agent_lose_session(a, "stale session");
@@ -277,25 +340,4 @@ void agent_on_receipt(struct agent *a, const struct receipt *receipt)
 	}
 	agent_plan_report(a);
 	agent_look_drained(a);
-}
-
-/* ---- the spool */
-
-/* See agent_internal.h. */
-void agent_plan_write(struct agent *a, int64_t at_least_ms)
-{
-	int64_t at_ms = backlog_spool_at_ms(&a->backlog);
-	if (at_ms == INT64_MAX)
-		return;
-	int64_t delay_ms = at_ms - clock_now_ms();
-	timer_set(&a->write, delay_ms > at_least_ms ? delay_ms : at_least_ms);
-}
-
-void agent_write_cb(void *arg)
-{
-	struct agent *a = arg;
-	int64_t now_ms = clock_now_ms();
-	if (backlog_spool_at_ms(&a->backlog) <= now_ms)
-		backlog_spool(&a->backlog, now_ms);
-	agent_plan_write(a, SPOOL_TURN_MS);
 }

@@ -142,6 +142,16 @@ static void remember(struct backlog *b, struct backlog_entry *e)
 	n->entry = e;
 }
 
+const struct backlog_entry *backlog_newest(struct backlog *b, const struct id *monitor)
+{
+	struct backlog_newest *n;
+	HASH_FIND(hh, b->newest, monitor, sizeof *monitor, n);
+	if (!n)
+		return NULL;
+	backlog_entry_wake(n->entry);
+	return n->entry;
+}
+
 static void newest_delete(struct backlog *b, struct backlog_newest *n)
 {
 	HASH_DEL(b->newest, n);

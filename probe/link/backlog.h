@@ -23,7 +23,7 @@
 #define BACKLOG_LATE_MS 10000
 
 /* When the oldest result that is not stored has this age, all results that are not on disk are
- * written. So even a kill -9 loses less than a second of them. */
+ * written. The agent allows more for those that it holds back (report_delay.h). */
 #define BACKLOG_SPOOL_MS 800
 
 struct backlog_entry {
@@ -69,6 +69,8 @@ void backlog_set_max(struct backlog *b, int64_t max);
 
 /* Adds a result, whose content now belongs to B, and gives it the next sequence number. */
 void backlog_add(struct backlog *b, struct result *take, int64_t ended_at_ms);
+/* The newest result of MONITOR, borrowed until B changes; NULL: there is none. */
+const struct backlog_entry *backlog_newest(struct backlog *b, const struct id *monitor);
 /* Whether something is waiting that should be sent at once: a failure or confirmation that can
  * still be a vote, or a result that a new session begins with. */
 bool backlog_urgent(const struct backlog *b, int64_t now_ms);

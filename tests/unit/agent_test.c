@@ -14,9 +14,11 @@
 #include "proto/link/link.h"
 #include "tests/unit/virtual_time.h"
 
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define REPORTS_MAX 600
@@ -51,7 +53,7 @@ struct world {
 	struct link_held *held_report, *held_poll;
 	int64_t poll_revision;
 	int64_t poison; /* reports with this sequence are invalid */
-	int64_t clock_offset_ms;
+	int64_t clock_offset_ms, heartbeat_ms;
 	struct seen_report *reports;
 	int n_reports;
 	char *pins_in_welcome; /* NULL: none */
@@ -64,6 +66,7 @@ struct world {
 	bool drained;
 	int pins_told;
 	bool keeps_pins;
+	int64_t slept_ms; /* not yet noticed */
 };
 
 /* ---- the coordinator */
@@ -115,7 +118,7 @@ static void on_hello(struct world *w, struct link_held *held, struct hello *hell
 	session_text(w->session, text);
 	struct welcome welcome = {.session = text,
 		.probe_id = id_new(),
-		.heartbeat_ms = 1000,
+		.heartbeat_ms = w->heartbeat_ms,
 		.now_wall_ms = clock_wall_ms()};
 	if (w->pins_in_welcome)
 		welcome.pins = (struct strings){.item = &w->pins_in_welcome, .n = 1};
@@ -273,6 +276,14 @@ static bool pins_hook(void *arg, const struct strings *pins)
 	return w->keeps_pins;
 }
 
+static void reporting_cb(void *arg)
+{
+	struct world *w = arg;
+	if (w->slept_ms > 0)
+		agent_age(w->agent, w->slept_ms);
+	w->slept_ms = 0;
+}
+
 static void start_probe(struct world *w, int64_t results_max)
 {
 	struct agent_config config = {.probe = "tokyo-1",
@@ -287,6 +298,7 @@ static void start_probe(struct world *w, int64_t results_max)
 		.capabilities = capabilities_hook,
 		.pins = pins_hook,
 		.silent = silent_cb,
+		.reporting = reporting_cb,
 		.arg = w};
 	assert_int_equal(agent_open(&w->agent, w->loop, &config, &hooks), 0);
 }
@@ -366,6 +378,7 @@ static int set_up(void **state)
 	w->loop = loop_new();
 	w->status = RECEIPT_STORED;
 	w->poison = -1;
+	w->heartbeat_ms = 1000;
 	*state = w;
 	return 0;
 }
@@ -550,12 +563,115 @@ static void others_wait_for_company(void **state)
 	struct world *w = talking(state);
 	for (int i = 1; i <= 3; i++) {
 		add(w, i, VERDICT_UP);
-		test_advance(w->loop, 20);
+		test_advance(w->loop, 5);
 	}
 	assert_int_equal(w->n_reports, 1);
 	wait_for(w, reports_n, 2);
 	expect_report(w, 1, "3 2 1");
-	assert_int_equal(w->reports[1].age_ms, 200); /* of the oldest */
+	assert_int_equal(w->reports[1].age_ms, 20); /* of the oldest */
+}
+
+/* Monitors 1 and 2 were up a minute ago, and a report has just been sent. */
+static struct world *steady(void **state)
+{
+	struct world *w = *state;
+	w->state_dir = w->dir;
+	w->heartbeat_ms = 10000;
+	talking(state);
+	test_advance(w->loop, 10);
+	add(w, 1, VERDICT_UP);
+	add(w, 2, VERDICT_UP);
+	wait_for(w, stored_upto, 2);
+	wait_for(w, reports_n, w->n_reports + 6);
+	test_advance(w->loop, 10);
+	w->n_reports = 0;
+	return w;
+}
+
+static bool has_spooled(const struct world *w)
+{
+	char pattern[64];
+	glob_t found = {};
+	struct stat file;
+	bool has = false;
+	snprintf(pattern, sizeof pattern, "%s/spool/*.spool", w->dir);
+	(void)glob(pattern, 0, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		has |= stat(found.gl_pathv[i], &file) == 0 && file.st_size > 0;
+	globfree(&found);
+	return has;
+}
+
+static void repeated_ups_share_a_report_and_spare_the_disk(void **state)
+{
+	struct world *w = steady(state);
+	add(w, 1, VERDICT_UP);
+	test_advance(w->loop, 2000);
+	add(w, 2, VERDICT_UP);
+	wait_for(w, reports_n, 1);
+	expect_report(w, 0, "4 3");
+	assert_int_equal(w->reports[0].age_ms, 3000);
+	test_advance(w->loop, 5000);
+	assert_false(has_spooled(w));
+}
+
+static void news_takes_held_results_along(void **state)
+{
+	struct world *w = steady(state);
+	add(w, 1, VERDICT_UP);
+	test_advance(w->loop, 1000);
+	add(w, 3, VERDICT_UP);
+	wait_for(w, reports_n, 1);
+	expect_report(w, 0, "4 3");
+	assert_int_equal(w->reports[0].age_ms, 1020);
+}
+
+static void a_stop_sends_held_results(void **state)
+{
+	struct world *w = steady(state);
+	add(w, 1, VERDICT_UP);
+	agent_drain(w->agent, drained_cb, w);
+	assert_int_equal(wait_for(w, is_drained, 0), 0);
+	assert_int_equal(w->stored[3], 1);
+}
+
+/* This is what kill -9 can lose. */
+static void results_without_a_receipt_reach_the_disk_in_time(void **state)
+{
+	struct world *w = steady(state);
+	w->hold = true;
+	add(w, 1, VERDICT_UP);
+	assert_int_equal(test_advance_until(w->loop, has_spooled(w)), 3600);
+}
+
+static void a_failure_is_not_written_later_for_held_results(void **state)
+{
+	struct world *w = steady(state);
+	w->hold = true;
+	add(w, 1, VERDICT_UP);
+	add(w, 2, VERDICT_DOWN);
+	assert_int_equal(test_advance_until(w->loop, has_spooled(w)), 800);
+}
+
+static void a_new_session_gets_the_next_result_soon(void **state)
+{
+	struct world *w = steady(state);
+	agent_renew(w->agent);
+	wait_for(w, hellos_n, 2);
+	wait_for(w, reports_n, 1);
+	test_advance(w->loop, 10);
+	add(w, 1, VERDICT_UP);
+	assert_int_equal(wait_for(w, sequence_reported, 3), 200);
+}
+
+/* The idle probe notices a sleep of its machine only seconds after it. */
+static void a_sleep_is_noticed_before_the_next_report(void **state)
+{
+	struct world *w = steady(state);
+	add(w, 1, VERDICT_UP);
+	w->slept_ms = 3600000;
+	wait_for(w, reports_n, 1);
+	assert_int_equal(w->reports[0].age_ms, 3603000);
 }
 
 static void seen_is_sent_again_and_stored_is_not(void **state)
@@ -900,6 +1016,13 @@ int main(void)
 		TEST(a_failure_leaves_at_once_and_first),
 		TEST(a_suspicion_leaves_at_once_and_once),
 		TEST(others_wait_for_company),
+		TEST(repeated_ups_share_a_report_and_spare_the_disk),
+		TEST(news_takes_held_results_along),
+		TEST(a_stop_sends_held_results),
+		TEST(results_without_a_receipt_reach_the_disk_in_time),
+		TEST(a_failure_is_not_written_later_for_held_results),
+		TEST(a_new_session_gets_the_next_result_soon),
+		TEST(a_sleep_is_noticed_before_the_next_report),
 		TEST(seen_is_sent_again_and_stored_is_not),
 		TEST(a_stale_session_starts_over_with_the_newest_of_each),
 		TEST(orders_are_applied_and_acknowledged),

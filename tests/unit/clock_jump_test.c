@@ -54,10 +54,24 @@ static void a_jump_is_told_once(void **state)
 	assert_int_equal(t.kind, CLOCK_JUMP_CLOCK);
 }
 
+static void a_jump_between_checks_costs_no_vote(void **state)
+{
+	(void)state;
+	struct clock_jump t;
+	int64_t gap_ms;
+	clock_jump_init(&t, 0, 0);
+	t.is_idle = true;
+	assert_int_equal(clock_jump_detect(&t, 7000, 7000, &gap_ms), CLOCK_JUMP_NONE);
+	assert_int_equal(clock_jump_detect(&t, 14001, 14001, &gap_ms), CLOCK_JUMP_STALL);
+	assert_int_equal(clock_jump_detect(&t, 15000, 99000, &gap_ms), CLOCK_JUMP_CLOCK);
+	assert_true(t.jumped_at_ms == INT64_MIN);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(jumps_are_judged),
+		cmocka_unit_test(a_jump_between_checks_costs_no_vote),
 		cmocka_unit_test(a_jump_is_told_once),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
