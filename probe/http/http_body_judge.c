@@ -17,7 +17,7 @@
 
 #define SHOWN_MAX    80
 #define NUMBER_BYTES 64 /* length of a number as text */
-/* Processor time for the rules of expect.json, each of which reads the whole body while other
+/* Processor time for the rules of expect.json, each of which may decode a huge string while other
  * checks wait. */
 #define JSON_BUDGET_US 1000000
 
@@ -32,6 +32,8 @@ struct body_evaluation {
 	int64_t json_until_us; /* limit of clock_spent_us() */
 	bool needs_rest;       /* the verdict depends on the part of the body that was not read */
 	char *detail;
+	/* The values of the JSON rules, and then that of expect.value. */
+	struct http_json_value json[HTTP_JSON_POINTERS_MAX];
 };
 
 PRINTF_LIKE(3, 4)
@@ -281,18 +283,23 @@ static enum reason evaluate_json_value(struct body_evaluation *j, const struct j
 	return r->matches != NULL ? evaluate_json_pattern(j, r, found, seen) : REASON_OK;
 }
 
-/* Returns OK if the body is JSON. FOUND->text is NULL if it has nothing at POINTER. */
-static enum reason find_json(
-	struct body_evaluation *j, const char *pointer, struct http_json_value *found)
+/* Returns OK if the body is JSON, or need not be. */
+static enum reason find_json(struct body_evaluation *j)
 {
-	*found = (struct http_json_value){0};
+	const struct expect *e = j->b->expect;
+	const char *pointers[HTTP_JSON_POINTERS_MAX];
+	size_t n;
+
+	ensure(e->json.n <= RULES_MAX);
+	for (n = 0; n < e->json.n; n++)
+		pointers[n] = ((const struct json_rule *)e->json.item)[n].pointer;
+	if (e->value.json != NULL)
+		pointers[n++] = e->value.json;
+	if (n == 0)
+		return REASON_OK;
 	if (j->b->cut)
-		return needs_rest(j, shown(pointer));
-	if (j->json_until_us != INT64_MAX && clock_spent_us() > j->json_until_us)
-		return report_failure(j, REASON_INTERNAL_LIMIT,
-			"the rules of expect.json need more than the limit of 1 s for this body (%zu bytes)",
-			j->b->bytes);
-	switch (http_json_find(j->text, j->n, pointer, found)) {
+		return needs_rest(j, shown(pointers[0]));
+	switch (http_json_find_all(j->text, j->n, pointers, n, j->json)) {
 	case HTTP_JSON_TOO_DEEP:
 		return report_failure(j, REASON_INTERNAL_LIMIT, HTTP_JSON_TOO_DEEP_TEXT);
 	case HTTP_JSON_INVALID:
@@ -304,19 +311,21 @@ static enum reason find_json(
 	}
 }
 
-static enum reason evaluate_json_rule(struct body_evaluation *j, const struct json_rule *r)
+static enum reason evaluate_json_rule(struct body_evaluation *j, size_t i)
 {
-	struct http_json_value found;
-	enum reason reason = find_json(j, r->pointer, &found);
+	const struct json_rule *r = (const struct json_rule *)j->b->expect->json.item + i;
+	const struct http_json_value found = j->json[i];
 
-	if (reason != REASON_OK)
-		return reason;
+	if (i > 0 && clock_spent_us() > j->json_until_us)
+		return report_failure(j, REASON_INTERNAL_LIMIT,
+			"the rules of expect.json need more than the limit of 1 s for this body (%zu bytes)",
+			j->b->bytes);
 	if (found.text == NULL)
 		return !r->exists ? REASON_OK
 				  : report_failure(j, REASON_CONTENT_JSON,
 					    "the JSON body has no %s", shown(r->pointer));
 	json_t *seen = http_json_scalar(&found);
-	reason = evaluate_json_value(j, r, &found, seen);
+	enum reason reason = evaluate_json_value(j, r, &found, seen);
 	json_decref(seen);
 	return reason;
 }
@@ -326,11 +335,8 @@ static enum reason evaluate_json_rule(struct body_evaluation *j, const struct js
 static enum reason value_of_json(struct body_evaluation *j, double *value)
 {
 	const char *pointer = j->b->expect->value.json;
-	struct http_json_value found;
-	enum reason reason = find_json(j, pointer, &found);
+	const struct http_json_value found = j->json[j->b->expect->json.n];
 
-	if (reason != REASON_OK)
-		return reason;
 	if (found.text == NULL)
 		return report_failure(
 			j, REASON_CONTENT_NO_VALUE, "the JSON body has no %s", shown(pointer));
@@ -377,8 +383,10 @@ static enum reason evaluate_all(struct body_evaluation *j, double *value)
 	if (reason == REASON_OK)
 		reason = evaluate_regexes(j);
 	j->json_until_us = e->json.n > 1 ? clock_spent_us() + JSON_BUDGET_US : INT64_MAX;
+	if (reason == REASON_OK)
+		reason = find_json(j);
 	for (size_t i = 0; reason == REASON_OK && i < e->json.n; i++)
-		reason = evaluate_json_rule(j, (const struct json_rule *)e->json.item + i);
+		reason = evaluate_json_rule(j, i);
 	if (reason == REASON_OK && e->value.json != NULL)
 		reason = value_of_json(j, value);
 	else if (reason == REASON_OK && e->value.regex != NULL)

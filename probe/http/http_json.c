@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A cursor walks over the text. POINTER is the rest of the path to the value: "" at the value
- * itself, and NULL elsewhere. */
+/* A cursor walks over the text. WANTED has a bit for each pointer that leads to the present value,
+ * or into it. */
 #include "probe/http/http_json.h"
 
 #include "proto/base/mem.h"
@@ -8,7 +8,8 @@
 
 #include <ctype.h>
 #include <stdbool.h>
-#include <stdio.h>
+#include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define MARK "\xef\xbb\xbf" /* the byte order mark, U+FEFF */
@@ -16,10 +17,17 @@
 struct cursor {
 	const char *p, *end;
 	int depth;
-	struct http_json_value found;
+	/* Of each wanted pointer, what remains of it at the present value: "" at its own. */
+	const char *rest[HTTP_JSON_POINTERS_MAX];
+	struct http_json_value *found;
 };
 
-static int read_value(struct cursor *c, const char *pointer);
+static_assert(HTTP_JSON_POINTERS_MAX < 32);
+#define EACH_BIT(i, bits)                                                                          \
+	for (unsigned left_ = (bits), i; left_ != 0 && (i = (unsigned)__builtin_ctz(left_), true); \
+		left_ &= left_ - 1)
+
+static int read_value(struct cursor *c, unsigned wanted);
 
 static void skip_blanks(struct cursor *c)
 {
@@ -110,44 +118,97 @@ static int read_word(struct cursor *c, const char *word)
 	return 0;
 }
 
-/* ---- finding the value */
+/* ---- finding the values */
 
-/* Copies the next part of POINTER to OUT, which must have room for all of it, with "~1" and "~0"
- * decoded. Returns the rest. */
-static const char *next_part(const char *pointer, char *out)
+/* The next part of a pointer, between two slashes. */
+struct part {
+	const char *text;
+	size_t size_bytes;
+	size_t name_bytes; /* with "~1" and "~0" decoded */
+	size_t index;      /* in a list; SIZE_MAX: it is no number as RFC 6901 writes it */
+};
+
+static struct part part_at(const char *text)
 {
-	while (*pointer != '\0' && *pointer != '/') {
-		bool escaped = pointer[0] == '~' && pointer[1] != '\0';
+	size_t n = strcspn(text, "/");
+	struct part part = {text, n, 0, SIZE_MAX};
 
-		*out++ = (char)(!escaped ? *pointer : pointer[1] == '1' ? '/' : '~');
-		pointer += escaped ? 2 : 1;
+	for (size_t i = 0; i < n; i += text[i] == '~' && i + 1 < n ? 2 : 1)
+		part.name_bytes++;
+	if (n > 0 && strspn(text, "0123456789") == n && (n == 1 || *text != '0'))
+		part.index = strtoul(text, NULL, 10);
+	return part;
+}
+
+/* Fills PARTS for the pointers that lead into the present value, and returns these. */
+static unsigned read_parts(const struct cursor *c, unsigned wanted, struct part *parts)
+{
+	unsigned inner = 0;
+
+	EACH_BIT (i, wanted) {
+		if (*c->rest[i] != '/')
+			continue;
+		parts[i] = part_at(c->rest[i] + 1);
+		inner |= 1U << i;
 	}
-	*out = '\0';
-	return pointer;
+	return inner;
 }
 
-/* Whether the string between FROM and TO, including its quotes, is NAME. */
-static bool is_name(const char *from, const char *to, const char *name)
+static bool is_name(const struct part *part, const char *name, size_t n)
 {
+	const char *at = part->text, *end = at + part->size_bytes;
+
+	if (n != part->name_bytes)
+		return false;
+	if (n == part->size_bytes) /* numbered names differ at the end */
+		return n == 0 || (name[n - 1] == end[-1] && memcmp(name, at, n) == 0);
+	for (; at < end; at++, name++) {
+		char meant = *at;
+
+		if (*at == '~' && at + 1 < end)
+			meant = *++at == '1' ? '/' : '~';
+		if (*name != meant)
+			return false;
+	}
+	return true;
+}
+
+/* Those of WANTED that name the string between FROM and TO, which includes its quotes. */
+static unsigned match_name(
+	const struct part *parts, unsigned wanted, const char *from, const char *to)
+{
+	const char *name = from + 1;
 	size_t n = (size_t)(to - from) - 2;
-	json_t *decoded;
-	bool same;
+	json_t *decoded = NULL;
+	unsigned ours = 0;
 
-	if (memchr(from, '\\', (size_t)(to - from)) == NULL)
-		return n == strlen(name) && memcmp(from + 1, name, n) == 0;
-	decoded = json_loadb(from, (size_t)(to - from), JSON_DECODE_ANY, NULL);
-	same = decoded != NULL && strcmp(json_string_value(decoded), name) == 0;
+	if (memchr(name, '\\', n) != NULL) {
+		if ((decoded = json_loadb(from, n + 2, JSON_DECODE_ANY, NULL)) == NULL)
+			return 0;
+		name = json_string_value(decoded);
+		n = json_string_length(decoded);
+	}
+	EACH_BIT (i, wanted)
+		ours |= (unsigned)is_name(&parts[i], name, n) << i;
 	json_decref(decoded);
-	return same;
+	return ours;
 }
 
-static int read_object(struct cursor *c, const char *pointer)
+/* Reads a member or an element, which the parts of OURS name. */
+static int read_child(struct cursor *c, const struct part *parts, unsigned ours)
 {
-	char name[256 + 1] = "";
-	const char *rest = pointer != NULL && *pointer == '/' && strlen(pointer) <= sizeof(name)
-				   ? next_part(pointer + 1, name)
-				   : NULL;
+	EACH_BIT (i, ours) {
+		c->rest[i] = parts[i].text + parts[i].size_bytes;
+		c->found[i].text = NULL; /* the last member with this name counts */
+	}
+	int rc = read_value(c, ours);
+	EACH_BIT (i, ours)
+		c->rest[i] = parts[i].text - 1;
+	return rc;
+}
 
+static int read_object(struct cursor *c, const struct part *parts, unsigned wanted)
+{
 	if (is_next(c, '}'))
 		return 0;
 	do {
@@ -155,89 +216,104 @@ static int read_object(struct cursor *c, const char *pointer)
 		const char *from = c->p;
 		if (!is_next(c, '"') || read_string(c) == -1)
 			return -1;
-		bool ours = rest != NULL && is_name(from, c->p, name);
-		if (ours)
-			c->found.text = NULL; /* the last member with this name counts */
-		if (!is_next(c, ':') || read_value(c, ours ? rest : NULL) == -1)
+		unsigned ours = wanted != 0 ? match_name(parts, wanted, from, c->p) : 0;
+		if (!is_next(c, ':') || read_child(c, parts, ours) == -1)
 			return -1;
 	} while (is_next(c, ','));
 	return is_next(c, '}') ? 0 : -1;
 }
 
-/* Whether PART is the number INDEX as RFC 6901 writes it, without a sign and leading zeros. */
-static bool is_index(const char *part, size_t index)
+static int read_list(struct cursor *c, const struct part *parts, unsigned wanted)
 {
-	char text[24];
-
-	snprintf(text, sizeof(text), "%zu", index);
-	return strcmp(part, text) == 0;
-}
-
-static int read_list(struct cursor *c, const char *pointer)
-{
-	char part[256 + 1] = "";
-	const char *rest = pointer != NULL && *pointer == '/' && strlen(pointer) <= sizeof(part)
-				   ? next_part(pointer + 1, part)
-				   : NULL;
-	size_t i = 0;
+	size_t index = 0, next = 0; /* no index before NEXT is wanted */
 
 	if (is_next(c, ']'))
 		return 0;
 	do {
-		bool ours = rest != NULL && is_index(part, i++);
-		if (read_value(c, ours ? rest : NULL) == -1)
+		unsigned ours = 0;
+
+		if (index == next) {
+			next = SIZE_MAX;
+			EACH_BIT (i, wanted) {
+				ours |= (unsigned)(parts[i].index == index) << i;
+				if (parts[i].index > index && parts[i].index < next)
+					next = parts[i].index;
+			}
+		}
+		index++;
+		if (read_child(c, parts, ours) == -1)
 			return -1;
 	} while (is_next(c, ','));
 	return is_next(c, ']') ? 0 : -1;
 }
 
-static int read_inner(struct cursor *c, const char *pointer)
+static int read_container(struct cursor *c, unsigned wanted)
 {
-	char first = *c->p;
-	int rc;
+	struct part parts[HTTP_JSON_POINTERS_MAX];
 
-	if (first != '{' && first != '[')
-		return first == '"'   ? (c->p++, read_string(c))
-		       : first == 't' ? read_word(c, "true")
-		       : first == 'f' ? read_word(c, "false")
-		       : first == 'n' ? read_word(c, "null")
-				      : read_number(c);
 	if (++c->depth > HTTP_JSON_DEPTH_MAX)
 		return -1;
-	c->p++;
-	rc = first == '{' ? read_object(c, pointer) : read_list(c, pointer);
+	wanted = read_parts(c, wanted, parts);
+	int rc = *c->p++ == '{' ? read_object(c, parts, wanted) : read_list(c, parts, wanted);
 	if (rc == 0) /* otherwise the depth shows whether the limit was the cause */
 		c->depth--;
 	return rc;
 }
 
-static int read_value(struct cursor *c, const char *pointer)
+static int read_inner(struct cursor *c, unsigned wanted)
+{
+	char first = *c->p;
+
+	return first == '{' || first == '[' ? read_container(c, wanted)
+	       : first == '"'               ? (c->p++, read_string(c))
+	       : first == 't'               ? read_word(c, "true")
+	       : first == 'f'               ? read_word(c, "false")
+	       : first == 'n'               ? read_word(c, "null")
+					    : read_number(c);
+}
+
+static int read_value(struct cursor *c, unsigned wanted)
 {
 	const char *from;
 
 	skip_blanks(c);
 	from = c->p;
-	if (from == c->end || read_inner(c, pointer) == -1)
+	if (from == c->end || read_inner(c, wanted) == -1)
 		return -1;
-	if (pointer != NULL && *pointer == '\0')
-		c->found = (struct http_json_value){from, (size_t)(c->p - from)};
+	EACH_BIT (i, wanted)
+		if (*c->rest[i] == '\0')
+			c->found[i] = (struct http_json_value){from, (size_t)(c->p - from)};
 	return 0;
+}
+
+enum http_json http_json_find_all(const char *text, size_t size_bytes, const char *const *pointers,
+	size_t n, struct http_json_value *values)
+{
+	bool marked = size_bytes >= 3 && memcmp(text, MARK, 3) == 0;
+	struct cursor c = {.p = text + (marked ? 3 : 0), .end = text + size_bytes, .found = values};
+
+	ensure(n <= HTTP_JSON_POINTERS_MAX);
+	for (size_t i = 0; i < n; i++) {
+		c.rest[i] = pointers[i];
+		values[i] = (struct http_json_value){};
+	}
+	if (size_bytes == 0 || read_value(&c, (1U << n) - 1) == -1)
+		return c.depth > HTTP_JSON_DEPTH_MAX ? HTTP_JSON_TOO_DEEP : HTTP_JSON_INVALID;
+	skip_blanks(&c);
+	return c.p == c.end ? HTTP_JSON_FOUND : HTTP_JSON_INVALID;
 }
 
 enum http_json http_json_find(
 	const char *text, size_t size_bytes, const char *pointer, struct http_json_value *value)
 {
-	bool marked = size_bytes >= 3 && memcmp(text, MARK, 3) == 0;
-	struct cursor c = {.p = text + (marked ? 3 : 0), .end = text + size_bytes};
+	struct http_json_value found;
+	enum http_json state = http_json_find_all(text, size_bytes, &pointer, 1, &found);
 
-	if (size_bytes == 0 || read_value(&c, pointer) == -1)
-		return c.depth > HTTP_JSON_DEPTH_MAX ? HTTP_JSON_TOO_DEEP : HTTP_JSON_INVALID;
-	skip_blanks(&c);
-	if (c.p != c.end)
-		return HTTP_JSON_INVALID;
-	if (c.found.text == NULL)
+	if (state != HTTP_JSON_FOUND)
+		return state;
+	if (found.text == NULL)
 		return HTTP_JSON_ABSENT;
-	*value = c.found;
+	*value = found;
 	return HTTP_JSON_FOUND;
 }
 

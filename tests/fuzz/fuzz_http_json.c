@@ -51,6 +51,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 		ensure(http_json_find(value.text, value.size_bytes, "", &whole) == HTTP_JSON_FOUND);
 		ensure(whole.text == value.text && whole.size_bytes == value.size_bytes);
 		json_decref(http_json_scalar(&value));
+		/* Other pointers in the same pass change nothing. */
+		const char *const pointers[] = {"", pointer, "/0/0", "/a", pointer};
+		struct http_json_value all[ARRAY_LEN(pointers)];
+		ensure(http_json_find_all(text, n, pointers, ARRAY_LEN(all), all) == found);
+		ensure(all[1].text == value.text && all[4].size_bytes == value.size_bytes);
 	}
 	json_decref(tree);
 	free(pointer);

@@ -57,6 +57,28 @@ static void values_are_found(void **state UNUSED)
 	}
 }
 
+/* Pointers that share a path, or lead into each other, do not disturb each other. */
+static void many_values_are_found_in_one_pass(void **state UNUSED)
+{
+	static const char text[] =
+		"{\"l\": [0, [1, 2], 3, {\"a/b\": 4}], \"o\": {\"x\": 5, \"y\": 6}, \"o\": {\"y\": 7}}";
+	static const char *const pointers[] = {"/l/3/a~1b", "/l/0", "/l/1/1", "/l/1", "/l/1/1",
+		"/l/4", "/o/x", "/o/y", "/o", "/l/99999999999999999999999", "/none"};
+	static const char *const expected[ARRAY_LEN(pointers)] = {
+		"4", "0", "2", "[1, 2]", "2", NULL, NULL, "7", "{\"y\": 7}"};
+	struct http_json_value v[ARRAY_LEN(pointers)];
+
+	assert_int_equal(http_json_find_all(text, strlen(text), pointers, ARRAY_LEN(pointers), v),
+		HTTP_JSON_FOUND);
+	for (size_t i = 0; i < ARRAY_LEN(pointers); i++) {
+		assert_int_equal(v[i].text != NULL, expected[i] != NULL);
+		if (expected[i] == NULL)
+			continue;
+		assert_int_equal(v[i].size_bytes, strlen(expected[i]));
+		assert_memory_equal(v[i].text, expected[i], v[i].size_bytes);
+	}
+}
+
 /* The same texts are valid to jansson, but for depth and numbers beyond a double. */
 static void what_is_invalid_is_told(void **state UNUSED)
 {
@@ -114,6 +136,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(values_are_found),
+		cmocka_unit_test(many_values_are_found_in_one_pass),
 		cmocka_unit_test(what_is_invalid_is_told),
 		cmocka_unit_test(depth_is_bounded),
 		cmocka_unit_test(scalars_are_read),
