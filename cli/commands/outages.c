@@ -61,30 +61,23 @@ static void print_table(struct cli *cli, const json_t *list)
 		cli_print_table(cli, columns, value_at(list, "items"), add_row);
 }
 
-/* A new list; NULL after printing an error. */
-static json_t *fetch_monitors(struct cli *cli, const struct args *args)
+/* A new list, with the members of the list of all monitors; NULL after printing an error. */
+static json_t *fetch_of_one(struct cli *cli, const char *name, const char *from, const char *to)
 {
-	if (args->n_operands == 0)
-		return cli_list(cli, 0, "GET /monitors?organization=%s", args_value(args, "org"));
-	json_t *monitor = cli_call(cli, NULL, "GET /monitors/%s", args->operand[0]);
-	return monitor ? json_pack("{s:[o]}", "items", monitor) : NULL;
-}
-
-/* Adds the outages of MONITOR to ITEMS. TO may be NULL. Returns false after printing an error. */
-static bool add_outages(
-	struct cli *cli, const json_t *monitor, const char *from, const char *to, json_t *items)
-{
-	json_t *outage, *list = cli_list(cli, 0, "GET /monitors/%s/outages?from=%s&to=%s",
-				value_text(monitor, "id", ""), from, to);
+	json_t *outage, *monitor = cli_call(cli, NULL, "GET /monitors/%s", name);
+	json_t *list = monitor ? cli_list(cli, 0, "GET /monitors/%s/outages?from=%s&to=%s",
+					 value_text(monitor, "id", ""), from, to)
+			       : NULL;
 	size_t i;
 
 	json_array_foreach (json_object_get(list, "items"), i, outage) {
 		json_object_set_new(outage, "organization",
 			json_string(value_text(monitor, "organization", ORGANIZATION_DEFAULT)));
 		json_object_set(outage, "monitor", json_object_get(monitor, "name"));
-		json_array_append(items, outage);
+		json_object_set(outage, "monitor_id", json_object_get(monitor, "id"));
 	}
-	return cli_finish(list) == CLI_OK;
+	json_decref(monitor);
+	return list;
 }
 
 static int command_report_outages(struct cli *cli, const struct args *args)
@@ -101,20 +94,18 @@ static int command_report_outages(struct cli *cli, const struct args *args)
 		return cli_usage(cli, "accepted: either a monitor or --org");
 	time_format(from_wall_ms, from);
 	time_format(to_wall_ms, to);
-	json_t *monitors = fetch_monitors(cli, args), *items = json_array(),
-	       *list = json_pack("{s:o}", "items", items);
-	bool is_whole = monitors != NULL;
-	for (size_t i = 0; is_whole && i < json_array_size(value_at(monitors, "items")); i++)
-		is_whole = add_outages(cli, json_array_get(value_at(monitors, "items"), i), from,
-			args_has(args, "to") ? to : NULL, items);
-	json_decref(monitors);
-	if (!is_whole) {
-		json_decref(list);
+	const char *until = args_has(args, "to") ? to : NULL;
+	json_t *list =
+		args->n_operands > 0
+			? fetch_of_one(cli, args->operand[0], from, until)
+			: cli_list(cli, 0,
+				  "GET /reports/outages?from=%s&to=%s&organization=%s&limit=500",
+				  from, until, args_value(args, "org"));
+	if (!list)
 		return CLI_FAILED;
-	}
 	if (cli->json || !args_has(args, "csv"))
 		return cli_show(cli, list, print_table);
-	print_csv(terminal_raw(cli->out), items, args_has(args, "spreadsheet"));
+	print_csv(terminal_raw(cli->out), value_at(list, "items"), args_has(args, "spreadsheet"));
 	return cli_finish(list);
 }
 

@@ -22,14 +22,24 @@ struct gzip {
 	struct buf out;
 };
 
-struct gzip *gzip_new(void)
+static struct gzip *gzip_open(int level)
 {
 	struct gzip *g = mem_alloc(sizeof(*g));
 
-	ensure(deflateInit2(&g->z, LEVEL, Z_DEFLATED, GZIP_WINDOW, MEMORY, Z_DEFAULT_STRATEGY) ==
+	ensure(deflateInit2(&g->z, level, Z_DEFLATED, GZIP_WINDOW, MEMORY, Z_DEFAULT_STRATEGY) ==
 		Z_OK);
 	buf_init(&g->out, SIZE_MAX / 2);
 	return g;
+}
+
+struct gzip *gzip_new(void)
+{
+	return gzip_open(LEVEL);
+}
+
+struct gzip *gzip_new_fast(void)
+{
+	return gzip_open(Z_BEST_SPEED);
 }
 
 /* Compresses the pending input. FLUSH: Z_NO_FLUSH, or Z_FINISH for the end. */
@@ -50,6 +60,11 @@ void gzip_add(struct gzip *g, const char *data, size_t size_bytes)
 	g->z.next_in = (unsigned char *)(uintptr_t)data;
 	g->z.avail_in = (unsigned)size_bytes;
 	compress_piece(g, Z_NO_FLUSH);
+}
+
+struct buf *gzip_output(struct gzip *g)
+{
+	return &g->out;
 }
 
 void gzip_end(struct gzip *g, struct buf *out)

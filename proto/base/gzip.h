@@ -10,7 +10,10 @@
 
 struct gzip;
 struct gzip *gzip_new(void);
+struct gzip *gzip_new_fast(void); /* for what is sent often, and not kept */
 void gzip_add(struct gzip *g, const char *data, size_t size_bytes);
+/* The compressed data so far. The caller may empty it, to pass a long stream on in parts. */
+struct buf *gzip_output(struct gzip *g);
 /* Finishes the stream, moves the compressed data to OUT, which must be empty, and frees G. */
 void gzip_end(struct gzip *g, struct buf *out);
 /* Discards an unfinished stream. G may be NULL. */

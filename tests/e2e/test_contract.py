@@ -93,6 +93,7 @@ def use_alerts(lab: Lab, c: Coordinator, shop: str) -> None:
         check(must("GET", f"{V1}/overview{since}")["attention"], "the votes about the shop")
     must("GET", f"{V1}/monitors/{shop}/ledger")
     must("GET", f"{V1}/monitors/{shop}/outages")
+    must("GET", f"{V1}/reports/outages")
     for path in (f"overview/figures?ledger=true&regions=true&ids={shop}", f"overview/checks?ids={shop}", "overview/regions",
                  f"monitors/{shop}/regions", f"monitors/{shop}/regional-outages"):
         must("GET", f"{V1}/{path}")

@@ -213,7 +213,12 @@ static void send_body(
 	exchange_free(rq);
 }
 
-/* Only a key that may edit a monitor reads the keys in its URLs. Scripts and images have none. */
+char *api_redact(const struct api_request *r, const char *text)
+{
+	return r->rights < ROLE_EDITOR ? url_keys_redact(text) : NULL;
+}
+
+/* Scripts and images have no keys. */
 static char *without_url_keys(const struct exchange *rq, const char *content_type, const char *text)
 {
 	bool is_document =
@@ -221,7 +226,7 @@ static char *without_url_keys(const struct exchange *rq, const char *content_typ
 					(strncmp(content_type, "text/", 5) == 0 &&
 						!strstr(content_type, "javascript")));
 
-	return rq->r.rights < ROLE_EDITOR && is_document ? url_keys_redact(text) : NULL;
+	return is_document ? api_redact(&rq->r, text) : NULL;
 }
 
 void exchange_answer(struct exchange *rq, int status, const char *content_type, const char *text)
@@ -247,7 +252,10 @@ void exchange_add(
 	const struct exchange *rq, const char *content_type, struct evbuffer *to, struct buf *part)
 {
 	size_t size = part->size_bytes;
-	char *text = buf_take(part), *redacted = without_url_keys(rq, content_type, text);
+	bool is_compressed =
+		evhttp_find_header(evhttp_request_get_output_headers(rq->ev), "Content-Encoding");
+	char *text = buf_take(part);
+	char *redacted = is_compressed ? NULL : without_url_keys(rq, content_type, text);
 
 	if (redacted) {
 		free(text);

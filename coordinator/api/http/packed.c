@@ -11,8 +11,7 @@
 
 #define ANSWER_MAX ((size_t)1 << 30) /* larger than any answer can be */
 
-/* Whether the header Accept-Encoding has gzip, and does not forbid it with q=0. */
-static bool accepts_gzip(const struct api_request *r)
+bool packed_is_accepted(const struct api_request *r)
 {
 	const char *at = api_header(r, "Accept-Encoding");
 
@@ -25,16 +24,27 @@ static bool accepts_gzip(const struct api_request *r)
 	return false;
 }
 
+void packed_compress(struct gzip *gzip, const struct api_request *r, const char *text)
+{
+	char *redacted = api_redact(r, text);
+
+	if (redacted)
+		text = redacted;
+	gzip_add(gzip, text, strlen(text));
+	free(redacted);
+}
+
 void packed_begin(struct packed *p, const struct api_request *r)
 {
-	p->gzip = accepts_gzip(r) ? gzip_new() : NULL;
+	p->gzip = packed_is_accepted(r) ? gzip_new() : NULL;
+	p->r = r;
 	buf_init(&p->text, ANSWER_MAX);
 }
 
 void packed_add(struct packed *p, const char *text)
 {
 	if (p->gzip)
-		gzip_add(p->gzip, text, strlen(text));
+		packed_compress(p->gzip, p->r, text);
 	else
 		ensure(buf_add(&p->text, text, strlen(text)) == 0);
 	p->in_list = false;

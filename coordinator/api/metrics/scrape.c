@@ -8,10 +8,12 @@
  * The monitors are an incremental task, so that the scrape of a large installation does not delay votes.
  */
 #include "coordinator/api/metrics/scrape.h"
+#include "coordinator/api/http/packed.h"
 #include "coordinator/api/http/parts.h"
 #include "coordinator/api/http/server.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/gzip.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/version.h"
@@ -207,6 +209,7 @@ static void scrape_free(void *arg)
 	task_stop(&s->task);
 	timer_clear(&s->wait);
 	buf_clear(&s->out);
+	gzip_free(s->gzip);
 	buf_clear(&s->labels);
 	for (int f = 0; f < FAMILY_COUNT; f++)
 		buf_clear(&s->samples[f]);
@@ -227,11 +230,27 @@ static void add_coordinator(struct scrape *s, struct coordinator *c)
 	api_metrics(s, c->api);
 }
 
+/* Returns the bytes that are ready to be sent. */
+static struct buf *encode(struct scrape *s)
+{
+	if (!s->gzip)
+		return &s->out;
+	packed_compress(s->gzip, s->r, buf_text(&s->out));
+	buf_reset(&s->out);
+	return gzip_output(s->gzip);
+}
+
 /* What is short is sent at once, with its length. */
 static void send_rest(struct scrape *s)
 {
 	struct api_request *r = s->r;
 
+	if (s->gzip) {
+		(void)encode(s);
+		buf_clear(&s->out);
+		gzip_end(s->gzip, &s->out);
+		s->gzip = NULL;
+	}
 	if (s->in_parts) {
 		api_reply_part(r, content_type, &s->out);
 		api_reply_last(r); /* frees S */
@@ -255,10 +274,11 @@ static bool write_step(void *arg)
 		send_rest(s);
 		return false;
 	}
-	if (s->out.size_bytes < PART_BYTES)
+	struct buf *ready = encode(s);
+	if (ready->size_bytes < PART_BYTES)
 		return true;
-	api_reply_part(s->r, content_type, &s->out);
-	buf_expect(&s->out, PART_BYTES);
+	api_reply_part(s->r, content_type, ready);
+	buf_expect(ready, PART_BYTES);
 	s->in_parts = true;
 	return true;
 }
@@ -282,6 +302,11 @@ static void collected(struct scrape *s)
 	single(s, "quorate_metrics_reduced_monitors", s->reduced);
 	if (!s->r->scope)
 		add_coordinator(s, s->r->coordinator);
+	api_set_header(s->r, "Vary", "Accept-Encoding");
+	if (packed_is_accepted(s->r)) {
+		api_set_header(s->r, "Content-Encoding", "gzip");
+		s->gzip = gzip_new_fast();
+	}
 	timer_set(&s->wait, 0); /* write_on() */
 }
 

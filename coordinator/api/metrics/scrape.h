@@ -38,6 +38,8 @@ struct scrape {
 	const char *extras[EXTRAS_MAX];
 	int n_extras;
 	struct buf out; /* text that was not sent yet */
+	struct gzip
+		*gzip;  /* takes that text after each step; NULL: the client does not accept it */
 	bool in_parts;  /* some of it was sent */
 	int family;     /* the one that is being written … */
 	size_t written; /* … and how many of its samples are */

@@ -17,6 +17,9 @@ OBJECT(outage) = {
 	{"seconds", "integer", "Its downtime, without the time that was not monitored; until now, if it continues."},
 	{"reason", "text|null", "null: it had no alert, and its results have expired."},
 	{"case", "text|null", "Of its alert."},
+	{"organization?", "text", "Only in the list of all monitors, like the next two."},
+	{"monitor?", "text", "The name."},
+	{"monitor_id?", "id", NULL},
 	END};
 OBJECT(history_step) = {
 	{"region", "text|null", "null: of a probe that was removed."},

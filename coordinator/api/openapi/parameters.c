@@ -85,6 +85,8 @@ static const struct openapi_member parameters[] = {
 	{"listChanges.monitor", "text", "Only changes of this monitor: id, external_id or name; of a removed one, its id."},
 	{"listOutages.from", "time", "Only from this time on."},
 	{"listOutages.to", "time", "Only until this time; the default is now."},
+	{"reportOutages.from", "time", "Only from this time on."},
+	{"reportOutages.to", "time", "Only until this time; the default is now."},
 	{"listStates.from", "time", "Only from this time on."},
 	{"listStates.to", "time", "Only until this time; the default is now."},
 	{"getHistory.from", "time",
