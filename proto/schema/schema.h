@@ -207,6 +207,9 @@ void schema_question(const struct schema *schema, const json_t *in, const char *
 	struct problems *questions);
 /* Returns a new reference, never NULL. Fields that are not set are left out. */
 json_t *schema_encode(const struct schema *schema, unsigned flags, const void *in);
+/* A quick test, for schemas without forms. If it is true, A and B have the same encoding. Otherwise
+ * they still may, because a field that is not set is left out like one at its default. */
+bool schema_identical(const struct schema *schema, const void *a, const void *b);
 /* Frees the memory of all fields and sets the struct to zero. */
 void schema_clear(const struct schema *schema, void *object);
 /* Like schema_clear(), for a struct that is freed afterwards: it is not set to zero. */

@@ -291,3 +291,59 @@ json_t *schema_encode(const struct schema *schema, unsigned flags, const void *i
 
 	return encode_object(schema, flags, all, in);
 }
+
+/* ---- comparing without encoding */
+
+static bool are_identical(
+	const struct schema *schema, struct scope scope, const void *a, const void *b);
+
+static bool is_identical(
+	const struct field *f, const struct scope *scope, const void *a, const void *b)
+{
+	switch (f->type) {
+	case FIELD_BOOL:
+		return *(const bool *)a == *(const bool *)b;
+	case FIELD_ENUM:
+		return *(const int *)a == *(const int *)b;
+	case FIELD_INT:
+	case FIELD_DURATION:
+	case FIELD_TIME:
+		return *(const int64_t *)a == *(const int64_t *)b;
+	case FIELD_STRING: {
+		const char *x = *(char *const *)a, *y = *(char *const *)b;
+		return x == y || (x != NULL && y != NULL && strcmp(x, y) == 0);
+	}
+	case FIELD_OBJECT:
+		return are_identical(f->sub, *scope, a, b);
+	default:
+		break;
+	}
+	json_t *x = encode_value(f, SCHEMA_WIRE | SCHEMA_FULL, scope, a);
+	json_t *y = encode_value(f, SCHEMA_WIRE | SCHEMA_FULL, scope, b);
+	bool same = x == y || json_equal(x, y);
+
+	json_decref(x);
+	json_decref(y);
+	return same;
+}
+
+/* The selector is a field of all variants, so objects of two variants differ in it. */
+static bool are_identical(
+	const struct schema *schema, struct scope scope, const void *a, const void *b)
+{
+	ensure(schema->form == NULL);
+	select_encoded(schema, a, &scope);
+	for (size_t i = 0; i < schema->n_fields; i++) {
+		const struct field *f = &schema->fields[i];
+
+		if (field_exists(f, &scope) &&
+			!is_identical(f, &scope, field_in(f, a), field_in(f, b)))
+			return false;
+	}
+	return true;
+}
+
+bool schema_identical(const struct schema *schema, const void *a, const void *b)
+{
+	return are_identical(schema, (struct scope){.mask = UINT32_MAX}, a, b);
+}

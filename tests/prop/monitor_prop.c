@@ -1022,6 +1022,49 @@ static void check_monitor(const struct monitor *m, unsigned encode_flags, unsign
 	json_decref(json);
 }
 
+/* Compares M with DOCUMENT, if that is a monitor. The encoder is the judge. */
+static bool is_identical(const struct monitor *m, const json_t *whole, const json_t *document)
+{
+	struct monitor other;
+	struct problems problems = {};
+	bool identical = monitor_decode(document, SCHEMA_WIRE, "", &other, &problems) == 0 &&
+			 schema_identical(&monitor_schema, m, &other);
+	json_t *again = identical ? monitor_encode(&other, SCHEMA_WIRE | SCHEMA_FULL) : NULL;
+
+	assert_true(!identical || json_equal(whole, again));
+	json_decref(again);
+	monitor_clear(&other);
+	return identical;
+}
+
+/* `apply` would drop a change that schema_identical() overlooks. Each member is left out in turn. */
+static void check_members(
+	const struct monitor *m, const json_t *whole, json_t *document, json_t *in)
+{
+	json_t *members = json_copy(in), *value;
+	const char *name;
+
+	json_object_foreach (members, name, value) {
+		if (json_is_object(value))
+			check_members(m, whole, document, value);
+		json_object_del(in, name);
+		(void)is_identical(m, whole, document);
+		json_object_set(in, name, value);
+	}
+	json_decref(members);
+}
+
+static void check_comparison(const struct monitor *m)
+{
+	json_t *whole = monitor_encode(m, SCHEMA_WIRE | SCHEMA_FULL);
+	json_t *document = monitor_encode(m, SCHEMA_WIRE);
+
+	assert_true(is_identical(m, whole, document));
+	check_members(m, whole, document, document);
+	json_decref(whole);
+	json_decref(document);
+}
+
 static void monitors_come_back(void **state)
 {
 	(void)state;
@@ -1034,6 +1077,8 @@ static void monitors_come_back(void **state)
 		check_monitor(&m, SCHEMA_WIRE | SCHEMA_FULL, SCHEMA_WIRE | SCHEMA_WHOLE);
 		check_monitor(&m, SCHEMA_STRICT, SCHEMA_STRICT);
 		check_monitor(&m, SCHEMA_FULL, SCHEMA_STRICT);
+		if (i % 10 == 0)
+			check_comparison(&m);
 		monitor_clear(&m);
 	}
 }

@@ -181,6 +181,8 @@ static struct registered *match_existing(
 
 static bool same_document(const struct monitor *a, const struct monitor *b)
 {
+	if (schema_identical(&monitor_schema, a, b))
+		return true;
 	json_t *x = monitor_encode(a, SCHEMA_WIRE | SCHEMA_FULL),
 	       *y = monitor_encode(b, SCHEMA_WIRE | SCHEMA_FULL);
 	bool same = json_equal(x, y);
@@ -246,7 +248,7 @@ static void plan_identify(struct plan_item *item, const struct registered *old)
 			       strings_same(&m->request->other_hosts, &old->m.request->other_hosts);
 	m->retargeted_wall_ms = has_same_target ? old->m.retargeted_wall_ms : clock_wall_ms();
 	item->kind = same_document(m, &old->m) ? PLAN_UNCHANGED : PLAN_UPDATE;
-	if (!monitor_same_check(m, &old->m))
+	if (item->kind == PLAN_UPDATE && !monitor_same_check(m, &old->m))
 		m->revision++;
 }
 
