@@ -37,6 +37,8 @@
 #define EARLY_GAIN_MS 2000
 /* Half of the default of per_destination, so that early checks leave room for scheduled ones. */
 #define EARLY_PER_SECOND 10
+/* Orders with at most so many assignments do not wait behind the early checks of a large change. */
+#define EARLY_FEW 3
 
 struct burst {
 	int64_t first_round, rounds, gap_ms;
@@ -70,6 +72,7 @@ struct schedule {
 	void *arg;
 	struct entry *entries; /* hash by id */
 	struct bucket early;   /* limits the rate of early checks */
+	struct bucket express; /* and that of those which pass the others */
 };
 
 /* ---- cadence */
@@ -132,16 +135,20 @@ static void set_phase(struct entry *e, int64_t next_in_ms)
 
 /* Reserves a start before the monitor's phase. Among many new monitors, those whose phase comes
  * before their turn get none. */
-static void reserve_early(struct entry *e)
+static void reserve_early(struct entry *e, bool is_among_few)
 {
 	struct schedule *s = e->schedule;
 	struct rate rate = rate_of(EARLY_PER_SECOND);
-	int64_t at_us = bucket_next_us(&s->early, &rate, clock_now_ms() * 1000);
+	int64_t now_us = clock_now_ms() * 1000;
+	bool passes = is_among_few && bucket_next_us(&s->early, &rate, now_us) > now_us + 1000000 &&
+		      bucket_next_us(&s->express, &rate, now_us) == now_us;
+	struct bucket *bucket = passes ? &s->express : &s->early;
+	int64_t at_us = bucket_next_us(bucket, &rate, now_us);
 	int64_t at_ms = at_us / 1000 + e->early_in_ms;
 
-	if (e->early_at_ms != 0 || at_ms + EARLY_GAIN_MS >= e->due_at_ms)
+	if ((e->early_at_ms != 0 && !passes) || at_ms + EARLY_GAIN_MS >= e->due_at_ms)
 		return;
-	bucket_take(&s->early, &rate, at_us);
+	bucket_take(bucket, &rate, at_us);
 	e->early_at_ms = at_ms;
 }
 
@@ -283,7 +290,7 @@ static int read_monitor(const json_t *in, struct monitor *out, char **unsupporte
 	return error;
 }
 
-static void assign(struct schedule *s, const struct assignment *order)
+static void assign(struct schedule *s, const struct assignment *order, bool is_among_few)
 {
 	struct monitor monitor;
 	char *unsupported;
@@ -324,7 +331,7 @@ static void assign(struct schedule *s, const struct assignment *order)
 	bool repeat = order->early_in_ms != 0 && order->early_in_ms != e->early_in_ms;
 	e->early_in_ms = order->early_in_ms;
 	if (!same || repeat)
-		reserve_early(e);
+		reserve_early(e, is_among_few);
 	keep_early(e);
 }
 
@@ -338,7 +345,7 @@ void schedule_apply(struct schedule *s, const struct orders *orders)
 			e->confirmed = false;
 	const struct assignment *assignments = orders->assign.item;
 	for (size_t i = 0; i < orders->assign.n; i++)
-		assign(s, &assignments[i]);
+		assign(s, &assignments[i], orders->assign.n <= EARLY_FEW);
 	for (size_t i = 0; i < orders->drop.n; i++)
 		drop_id(s, orders->drop.item[i]);
 	if (orders->complete)

@@ -7,7 +7,7 @@ MEASURED = $(PYTHON) tests/bench/page.py
 BENCH_PROGRAMS := $(call program,$(wildcard tests/bench/*.c))
 
 .PHONY: bench bench-checks bench-coordinator bench-capacity bench-small bench-previous bench-changes bench-dashboard bench-unusual bench-replay bench-outages bench-arena bench-learning bench-bounds bench-load bench-detect bench-churn \
-	bench-healthy bench-years bench-years-history bench-provider
+	bench-healthy bench-interfaces bench-years bench-years-history bench-provider
 
 $(BENCH_PROGRAMS): $(BUILD)/%: $(BUILD)/obj/%.o $(STATIC)
 	$(call link,$< $(USE_STATIC))
@@ -17,7 +17,7 @@ test-programs: $(BUILD)/tests/outages
 $(BUILD)/tests/bench/turns.so: tests/bench/preload/turns.c
 	$(Q)mkdir -p $(@D) && $(CC) -std=c23 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -o $@ $< -ldl
 
-bench: $(if $(filter coordinator provider capacity small healthy changes dashboard unusual replay outages arena learning years,$(T)),bench-$(T),bench-checks)
+bench: $(if $(filter coordinator provider capacity small healthy interfaces changes dashboard unusual replay outages arena learning years,$(T)),bench-$(T),bench-checks)
 bench-checks: all $(BENCH_PROGRAMS) | http3-libraries $(addprefix build/deps/peers-,basic more bench monitoring) \
 	$(if $(filter counted,$(BENCH)),build/deps/counted build/deps/peers-counted)
 	$(Q)BUILD=$(BUILD) BENCH=$(BENCH) $(if $(T)$(filter quick counted,$(BENCH)),,$(MEASURED)) \
@@ -45,6 +45,8 @@ bench-years-history: all | build/deps/small build/deps/peers-basic
 	$(Q)BUILD=$(BUILD) $(PYTHON) tests/bench/years_history.py
 bench-years: bench-years-history
 	$(Q)BUILD=$(BUILD) $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/years.py
+bench-interfaces: all | build/deps/small build/deps/e2e build/deps/peers-basic
+	$(Q)BUILD=$(BUILD) MONITORS='$(MONITORS)' unshare $(if $(filter 0,$(shell id -u)),,--map-root-user) --net $(PYTHON) tests/bench/interfaces.py
 bench-changes: all $(BUILD)/tests/bench/played_probes
 	$(Q)BUILD=$(BUILD) $(PYTHON) tests/bench/changes.py
 bench-dashboard: all $(addprefix $(BUILD)/tests/bench/,played_probes turns.so) | build/deps/browser

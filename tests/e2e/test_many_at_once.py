@@ -1,5 +1,4 @@
 """Requests about all monitors, beside the same information read in the plain way."""
-import gzip
 import json
 import random
 import re
@@ -58,7 +57,7 @@ def test_outages_of_all(lab):
 
 @needs(seconds=10)
 def test_metrics_with_gzip(lab):
-    """A scrape that is sent in several parts has the same series with gzip, and a viewer reads no key of a URL in either."""
+    """A large scrape has the same series with gzip, and a viewer reads no key of a URL in either."""
     c, key, rng = lab.coordinator().start(), lab.secret("5f0c1d9be2a84736c1aa"), random.Random(1)
     monitors = [{"name": rng.randbytes(64).hex(), "tcp": f"192.0.2.1:{i + 1}", "labels": {"wiki": f"https://wiki.example/?api_key={key}"}}
                 for i in range(5000)]
@@ -67,6 +66,6 @@ def test_metrics_with_gzip(lab):
     plain, packed = (c.api.get("/metrics", key=viewer, headers={"Accept-Encoding": wanted}) for wanted in ("gzip;q=0", "gzip"))
     equal([r.headers.get("Content-Encoding") for r in (plain, packed)], [None, "gzip"], "the encodings")
     check(len(plain.body) > 1 << 20, "more than one part")
-    series = [[line.rpartition(" ")[0] for line in text.decode().splitlines()] for text in (plain.body, gzip.decompress(packed.body))]
+    series = [[line.rpartition(" ")[0] for line in text.decode().splitlines()] for text in (plain.body, packed.body)]
     check(series[0] == series[1], "the series are the same")
     check(any("wiki.example" in line for line in series[1]) and not any(key in line for line in series[1]), "the label, without its key")

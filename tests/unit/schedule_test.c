@@ -340,16 +340,44 @@ static void the_coordinator_delays_and_repeats_an_early_check(void **state)
 }
 
 /* The second round of assignments is that of a coordinator that has restarted. */
+static void assign_150(struct world *w)
+{
+	struct assignment a[150];
+	for (int i = 0; i < 150; i++)
+		a[i] = (struct assignment){
+			.monitor = wire(i, 1, "24h"), .assignment = 1, .next_in_ms = 80000000};
+	schedule_apply(w->schedule, &(struct orders){.assign = {.item = a, .n = 150}});
+	for (int i = 0; i < 150; i++)
+		json_decref(a[i].monitor);
+}
+
 static void early_checks_are_paced_and_outlast_a_new_session(void **state)
 {
 	struct world *w = *state;
 	for (int round = 0; round < 2; round++)
-		for (int i = 0; i < 150; i++)
-			assign_every(w, i, 1, "24h", 80000000);
+		assign_150(w);
 	test_advance(w->loop, 5000);
 	assert_in_range(w->n_runs, 50, 61);
 	test_advance(w->loop, 60000);
 	assert_int_equal(w->n_runs, 150);
+}
+
+static void a_small_change_does_not_wait_behind_a_large_one(void **state)
+{
+	struct world *w = *state;
+	assign_150(w);
+	test_advance(w->loop, 2050);
+	int before = w->n_runs;
+	assign_every(w, 200, 1, "24h", 80000000);
+	assign_every(w, 149, 2, "24h", 80000000); /* its turn was the last one */
+	test_advance(w->loop, 1);
+	assert_int_equal(w->n_runs, before + 2);
+	for (int i = 0; i < 30; i++)
+		assign_every(w, 201 + i, 1, "24h", 80000000);
+	test_advance(w->loop, 1);
+	assert_int_equal(w->n_runs, before + 10);
+	test_advance(w->loop, 60000);
+	assert_int_equal(w->n_runs, 181);
 }
 
 static void a_burst_runs_its_rounds_beside_the_schedule(void **state)
@@ -467,6 +495,7 @@ int main(void)
 		TEST(a_new_or_changed_monitor_is_checked_at_once),
 		TEST(the_coordinator_delays_and_repeats_an_early_check),
 		TEST(early_checks_are_paced_and_outlast_a_new_session),
+		TEST(a_small_change_does_not_wait_behind_a_large_one),
 		TEST(a_burst_runs_its_rounds_beside_the_schedule),
 		TEST(a_changed_monitor_ends_its_burst),
 		TEST(no_burst_is_faster_than_the_floor),
