@@ -37,6 +37,7 @@ struct job {
 
 	/* Properties of the monitor, computed once instead of in every check. */
 	bool has_secrets;     /* results have to be searched for its credentials */
+	bool lacks_secret;    /* the coordinator has not sent the value of one */
 	bool is_normal;       /* the target is spelled as http_url_normalize() would spell it */
 	bool is_member;       /* it is one of the `members` of another job */
 	bool may_repeat;      /* the result of monitor_may_repeat_request() */

@@ -17,10 +17,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void note_credential(void *arg, const struct credential_place *at UNUSED)
+static void note_credential(void *arg, const struct credential_place *at)
 {
 	struct job *job = arg;
 	job->has_secrets = true;
+	job->lacks_secret |= at->secret != NULL && *at->value == NULL;
 }
 
 /* A host whose monitor is invalid for this probe gets a job that reports so. */

@@ -25,7 +25,7 @@
 #include <string.h>
 
 #define GUARD_MS    (DIAL_MS + 1000) /* libcurl itself ends the attempt after DIAL_MS */
-#define ACCEPTED_MS 10000            /* nanomsg tries every 100 ms */
+#define ACCEPTED_MS 10000            /* nanomsg tries several times a second */
 #define SETTLED_MS  2000             /* a connection that lasted so long was a good one */
 /* A request to cut a younger connection may concern the previous one, and is ignored. */
 #define CUT_AFTER_MS  5000

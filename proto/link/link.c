@@ -14,7 +14,9 @@
 
 #define IPC_PATH_MAX 100 /* one past 107 aborts the process inside nanomsg */
 
-#define RECONNECT_MS 100
+/* The pauses grow, because the attempts of a probe that is cut off cost as much as its checks. */
+#define RECONNECT_MS     100
+#define RECONNECT_MAX_MS 400
 
 /*
  * The callers have time-outs of their own, and a new request cancels the old one, so nanomsg's
@@ -68,6 +70,8 @@ int link_socket_new(int domain, int protocol, const char *address)
 		goto failed;
 	if (protocol == NN_REQ &&
 		(set_int(socket, NN_SOL_SOCKET, NN_RECONNECT_IVL, RECONNECT_MS) == -1 ||
+			set_int(socket, NN_SOL_SOCKET, NN_RECONNECT_IVL_MAX, RECONNECT_MAX_MS) ==
+				-1 ||
 			set_int(socket, NN_REQ, NN_REQ_RESEND_IVL, RESEND_MS) == -1))
 		goto failed;
 	return socket;
