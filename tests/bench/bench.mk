@@ -60,7 +60,7 @@ bench-outages: $(BUILD)/tests/outages
 bench-arena: $(if $(BIN),,all) | build/deps/arena $(addprefix build/deps/peers-,basic more monitoring exporter)
 	$(Q)PATH="$(CURDIR)/build/peers/bin:$(CURDIR)/build/peers-monitoring/bin:$(CURDIR)/build/peers-exporter/bin:$$PATH" \
 		$(MEASURED) $(PYTHON) tests/bench/arena/arena.py --programs $(or $(BIN),$(BUILD)) \
-		$(if $(SEEDS),--seeds $(SEEDS)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(RECORDS),--records $(RECORDS))
+		$(if $(PREVIOUS),--previous $(PREVIOUS)) $(if $(SEEDS),--seeds $(SEEDS)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(RECORDS),--records $(RECORDS))
 bench-learning: all | build/deps/peers-servers
 	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(PYTHON) tests/bench/unusual_learning.py
 bench-load: $(addprefix $(BUILD)/tests/bench/,played_probes turns.so)

@@ -15,13 +15,14 @@ from pathlib import Path
 
 from judge import Run, report
 from script import Event, make_script
-from systems import System, start_all
+from systems import Quorate, System, start_all
 from world import Journal, World
 
 WARM_UP = 70        # seconds in which every system checks every target once
 SAMPLE_EVERY = 30
 WITNESS_DELAY = 13  # after a change; longer than the caches of DNS
 NICENESS = -10
+PREVIOUS = "previous-3"
 FULL_MINUTES = 50   # a shorter script lacks some kinds of events
 # No packet leaves these namespaces, and no process outlives their first one.
 ISOLATED = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child"]
@@ -67,13 +68,15 @@ def play(events: list[Event], seconds: int, world: World, systems: list[System])
             journal.add("error", text=repr(job.exception()))
 
 
-def run_seed(seed: int, minutes: int, programs: Path, folder: Path) -> None:
+def run_seed(seed: int, minutes: int, programs: Path, previous: Path | None, folder: Path) -> None:
     raise_priority()
     folder.mkdir(parents=True)
     # A brief trial plays the beginning of a longer script, because its own would be empty.
     events = [e for e in make_script(seed, max(minutes, 7)) if e.end + WITNESS_DELAY <= minutes * 60]
     world = World(folder / "world", Journal(folder / "journal.jsonl"), events)
     systems = start_all(world, programs)
+    if previous:
+        systems.append(Quorate(PREVIOUS, world, previous.resolve(), fleet=True))
     time.sleep(WARM_UP)
     play(events, minutes * 60, world, systems)
     for system in systems:
@@ -91,7 +94,8 @@ def judge(folder: Path) -> None:
     if any(run.seconds < FULL_MINUTES * 60 for run in runs):
         print(f"Runs of less than {FULL_MINUTES} minutes write no figures.")
     elif "FIGURES" in os.environ:
-        print("figures:", json.dumps({"table": "arena", "rows": rows}))
+        shown = {title: {name: cell for name, cell in cells.items() if name != PREVIOUS} for title, cells in rows.items()}
+        print("figures:", json.dumps({"table": "arena", "rows": shown}))
 
 
 def main() -> None:
@@ -99,12 +103,13 @@ def main() -> None:
     parser.add_argument("--seeds", type=int, nargs="+", default=[1, 2], help="they run side by side; default: 1 2")
     parser.add_argument("--minutes", type=int, default=FULL_MINUTES)
     parser.add_argument("--programs", type=Path, default=Path("build"), help="the directory of quorate's programs")
+    parser.add_argument("--previous", type=Path, help="the programs of another release, which then runs too")
     parser.add_argument("--records", type=Path, help="a new directory with a short path; if it exists, its runs are only judged")
     parser.add_argument("--isolated", action="store_true", help=argparse.SUPPRESS)
     args = parser.parse_args()
     if args.isolated:
         assert os.getpid() == 1  # the world changes the network and the mounts
-        run_seed(args.seeds[0], args.minutes, args.programs.resolve(), args.records.resolve() / f"seed-{args.seeds[0]}")
+        run_seed(args.seeds[0], args.minutes, args.programs.resolve(), args.previous, args.records.resolve() / f"seed-{args.seeds[0]}")
         return
     if args.records and args.records.exists():
         print(f"Judging the earlier runs in {args.records}")

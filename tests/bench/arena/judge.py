@@ -86,6 +86,7 @@ def judge_outages(run: Run, inbox: str, score: Score) -> None:
     """The outage of a whole host counts once, by its first page."""
     incidents = run.incidents(inbox)
     mentions = [(m["at"], set(SITE.findall(json.dumps(m["body"])))) for m in run.messages(inbox)]
+    alerts = sorted((line["at"] - line["ago"], line["site"]) for line in run.lines["alert"] if line["system"] == inbox)
     for e in run.outages:
         informed = [at - e.start for at, sites in mentions if e.start < at < e.end + AFTERMATH and sites & set(e.targets)]
         pages = [i for i in incidents if i.target in e.targets and i.opened < e.end + AFTERMATH and (i.resolved or run.seconds) > e.start]
@@ -95,6 +96,7 @@ def judge_outages(run: Run, inbox: str, score: Score) -> None:
             score[f"informed {e.end - e.start}"].append(bool(informed))
         else:
             score["long"].append(e)
+            score["alerted"].extend([at - e.start for at, site in alerts if e.start < at < e.end + AFTERMATH and site in e.targets][:1])
             score["informed"].extend(informed[:1])
             if not pages or pages[0].opened > e.end:
                 score.fault("late" if pages else "missed", run, str(e), e.start, e.end)
@@ -178,6 +180,7 @@ ROWS: tuple[tuple[str, str, Callable[[list[Any]], object]], ...] = (
         ("Outages of 4 min or more", "long", len), ("… paged while they lasted", "paged", len), ("… paged only afterwards", "late", len),
         ("… never paged", "missed", len), ("Seconds to the page: median (worst)", "paged", spread),
         ("… while the centre and the receivers worked", "paged, centre well", spread),
+        ("Seconds to the alert", "alerted", spread),
         ("Seconds to the first information", "informed", spread), ("Seconds from recovery to resolve", "resolved", spread),
         ("Needless pages: healthy target", "false", len), ("Needless pages: outage of 20 or 90 s", "brief", len),
         ("… both, as separate occasions", "occasions", len), ("Pages about the monitoring itself", "itself", len),

@@ -2,7 +2,9 @@
 """The systems under test. A fleet has a centre and three regions; a single server stands in region a."""
 import json
 import signal
+import time
 import uuid
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -96,7 +98,11 @@ class Quorate(System):
         self.world.journal.add("report", system=self.name, seconds={r["name"]: r["seconds"] for r in self.get("reports/availability")})
         write(self.folder / "ledger.json", {name: self.get(f"monitors/{name}/ledger") for name in TARGETS})
         write(self.folder / "results.json", {name: self.get(f"monitors/{name}/results?limit=500") for name in TARGETS})
-        write(self.folder / "alerts.json", self.get("alerts?limit=500"))
+        write(self.folder / "alerts.json", alerts := self.get("alerts?limit=500"))
+        for alert in alerts:
+            if alert["kind"] == "down":
+                self.world.journal.add("alert", system=self.name, site=alert["monitor"]["name"],
+                                       ago=time.time() - datetime.fromisoformat(alert["opened_at"]).timestamp())
 
 
 def rule(name: str, expr: str, to: str, wait: str = "2m") -> dict[str, object]:
