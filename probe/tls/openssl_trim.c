@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* A provider that forwards to the default provider, but lists only the decoders, key types and
- * groups that a TLS client offers or can meet. */
+/* A provider that forwards to the default provider, but lists only the decoders, key types,
+ * ciphers and groups that a TLS client offers or can meet. */
 #include "probe/tls/openssl_trim.h"
 
 #include "proto/base/mem.h"
@@ -22,7 +22,7 @@
 
 static OSSL_PROVIDER *base; /* the default one, of the global context */
 static OSSL_LIB_CTX *lean;
-static OSSL_ALGORITHM decoders[KEPT_MAX + 1], key_kinds[KEPT_MAX + 1];
+static OSSL_ALGORITHM decoders[KEPT_MAX + 1], key_kinds[KEPT_MAX + 1], ciphers[KEPT_MAX + 1];
 static OSSL_PARAM *offered[KEPT_MAX]; /* groups */
 static size_t n_offered;
 
@@ -31,6 +31,12 @@ static const char *const decoded[] = {"RSA", "RSA-PSS", "EC", "ED25519", "ED448"
 /* The key types of handshakes and of their key derivation. */
 static const char *const managed[] = {"RSA", "RSA-PSS", "EC", "ED25519", "ED448", "X25519", "X448",
 	"DH", "DSA", "HKDF", "TLS1-PRF", "HMAC", NULL};
+/* The ciphers of all cipher suites. To read a public key, OpenSSL copies its entry for every
+ * algorithm that it knows, and most of these were ciphers. */
+static const char *const of_suites[] = {"AES-128-GCM", "AES-256-GCM", "AES-128-CCM", "AES-256-CCM",
+	"AES-128-CBC", "AES-256-CBC", "AES-128-CBC-HMAC-SHA1", "AES-256-CBC-HMAC-SHA1",
+	"AES-128-CBC-HMAC-SHA256", "AES-256-CBC-HMAC-SHA256", "ChaCha20-Poly1305", "ARIA-128-GCM",
+	"ARIA-256-GCM", "CAMELLIA-128-CBC", "CAMELLIA-256-CBC", "DES-EDE3-CBC", "NULL", NULL};
 /* The groups that OpenSSL's client offers by default, besides the ffdhe ones. */
 static const char *const groups[] = {"x25519", "secp256r1", "x448", "secp521r1", "secp384r1", NULL};
 
@@ -92,6 +98,8 @@ static const OSSL_ALGORITHM *query(void *ctx UNUSED, int operation, int *no_cach
 		return decoders;
 	case OSSL_OP_KEYMGMT:
 		return key_kinds;
+	case OSSL_OP_CIPHER:
+		return ciphers;
 	case OSSL_OP_ENCODER:
 	case OSSL_OP_STORE:
 		return NULL;
@@ -170,6 +178,7 @@ static void make_lean_context(void)
 	if (base == NULL ||
 		pick(OSSL_OP_DECODER, decoded, public_keys, decoders) != ARRAY_LEN(decoded) - 1 ||
 		pick(OSSL_OP_KEYMGMT, managed, any, key_kinds) != ARRAY_LEN(managed) - 1 ||
+		pick(OSSL_OP_CIPHER, of_suites, any, ciphers) == 0 ||
 		OSSL_PROVIDER_get_capabilities(base, "TLS-GROUP", keep_group, NULL) != 1)
 		return; /* another OpenSSL than the one that this was written for */
 	lean = OSSL_LIB_CTX_new();

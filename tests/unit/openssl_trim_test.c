@@ -53,6 +53,9 @@ static void clear_key_shares(struct hello *h)
 static void hello_of(struct hello *out)
 {
 	SSL_CTX *ctx = SSL_CTX_new(TLS_client_method());
+	assert_true(SSL_CTX_set_cipher_list(ctx, "ALL:COMPLEMENTOFALL:@SECLEVEL=0"));
+	assert_true(SSL_CTX_set_ciphersuites(ctx,
+		"TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256:TLS_AES_128_CCM_SHA256"));
 	SSL *ssl = SSL_new(ctx);
 	BIO *in = BIO_new(BIO_s_mem()), *sent = BIO_new(BIO_s_mem());
 	SSL_set_bio(ssl, in, sent);
