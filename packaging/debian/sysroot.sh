@@ -39,6 +39,8 @@ for deb in "$root"/apt/archives/*.deb; do
     rm -rf "$root/control"
 done
 rm -rf "$root/apt/archives"
+# The linker scripts of the C library name these links, which since Debian 13 no library's package brings.
+for directory in lib lib64; do [ -e "$root/$directory" ] || ln -s "usr/$directory" "$root/$directory"; done
 # Absolute links would lead out of it: the linker would silently take a static library instead.
 find "$root" -type l -lname '/*' | while read -r link; do
     ln -sfn "$(realpath -m --relative-to="$(dirname "$link")" "$root$(readlink "$link")")" "$link"

@@ -34,11 +34,16 @@ fi
 
 set -- "$out"/*.deb
 if [ -n "${STATIC_ARCHES:-}" ]; then
-    # shellcheck disable=SC2086
-    sh packaging/static/release.sh "$out" "$version" $STATIC_ARCHES
+    # shellcheck disable=SC2046,SC2086
+    sh packaging/static/release.sh "$out" "$version" $STATIC_ARCHES $(printf 'http3-%s ' $STATIC_ARCHES)
     # shellcheck disable=SC2086
     sh packaging/static/copyleft.sh "$out/quorate-$version-library-sources.tar" $STATIC_ARCHES
-    for arch in $STATIC_ARCHES; do set -- "$@" "$out"/quorate*-"$version-linux-$arch"; done
+    for file in "$out"/quorate*-"$version"-linux-*; do
+        case ${file##*/} in *.licenses.txt | quorate-probe-http3-*) ;; *) set -- "$@" "$file" ;; esac
+    done
+    # shellcheck disable=SC2046
+    python3 packaging/release/sbom.py "$version" $(for arch in $STATIC_ARCHES; do echo "$out/quorate-probe-http3-$version-linux-$arch"; done) \
+        >"$out/quorate-probe-http3-$version.spdx.json"
 fi
 for arch in ${IMAGE_ARCHES:-}; do
     for program in quorate-probe quorate-coordinator; do

@@ -19,9 +19,13 @@ import uuid
 from typing import IO, Any
 
 NOT_KNOWN = {"downloadLocation": "NOASSERTION", "licenseConcluded": "NOASSERTION", "licenseDeclared": "NOASSERTION", "copyrightText": "NOASSERTION"}
-# Everything is built from the release of Debian that this machine runs. Scanners find no vulnerability unless they know it:
-# Grype reads it from each purl, and Trivy from the package whose identifier begins like this one's.
-RELEASE = platform.freedesktop_os_release()["VERSION_ID"]
+# The probes with HTTP/3 are built from Debian 13, and all else from this machine's release. Scanners find no vulnerability unless they know it:
+# Grype reads it from each purl, and Trivy from the package whose identifier begins like this one's. A document can therefore have only one.
+HTTP3 = {os.path.basename(path).startswith("quorate-probe-http3-") for path in sys.argv[2:]}
+if len(HTTP3) > 1:
+    sys.exit("sbom.py: the probes with HTTP/3 need a document of their own")
+NAME = "quorate-probe-http3" if any(HTTP3) else "quorate"
+RELEASE = "13" if any(HTTP3) else platform.freedesktop_os_release()["VERSION_ID"]
 SYSTEM = {"SPDXID": "SPDXRef-OperatingSystem-debian", "name": "debian", "versionInfo": RELEASE, "primaryPackagePurpose": "OPERATING-SYSTEM",
           "filesAnalyzed": False, "supplier": "Organization: Debian", **NOT_KNOWN}
 
@@ -78,9 +82,10 @@ def bundled() -> list[dict[str, Any]]:
 def static(path: str, version: str) -> tuple[dict[str, Any], list[dict[str, Any]]]:
     """The entry of a static program, and those of the libraries in it."""
     program, _, architecture = os.path.basename(path).partition(f"-{version}-linux-")
-    with open(os.path.join(os.path.dirname(__file__), "../../build/static", architecture, "linked.json")) as linked:
+    build, inside = (f"http3-{architecture}", "quorate-probe") if any(HTTP3) else (architecture, program)
+    with open(os.path.join(os.path.dirname(__file__), "../../build/static", build, "linked.json")) as linked:
         libraries = [debian(x["name"], x["version"], x["name"], SPDXID=identifier("source", x["name"], x["version"]), licenseDeclared=x["license"],
-                            comment="a source package of Debian's") for x in json.load(linked) if program in x.get("programs", [program])]
+                            comment="a source package of Debian's") for x in json.load(linked) if inside in x.get("programs", [inside])]
     if program == "quorate-coordinator":
         libraries += bundled()
     return {"SPDXID": identifier(program, "static", architecture), "name": f"{program}-linux-{architecture}", "versionInfo": version,
@@ -112,7 +117,7 @@ def image(path: str, version: str) -> tuple[dict[str, Any], list[dict[str, Any]]
 
 def main(version: str, paths: list[str]) -> None:
     uthash = debian("uthash-dev", *output("dpkg-query", "-W", "-f", "${Version}\n${source:Package} (${source:Version})", "uthash-dev").splitlines())
-    packages: dict[str, dict[str, Any]] = {uthash["SPDXID"]: uthash}
+    packages: dict[str, dict[str, Any]] = {}
     relations: list[dict[str, str]] = []
 
     def relate(a: str, kind: str, b: str) -> None:
@@ -127,7 +132,7 @@ def main(version: str, paths: list[str]) -> None:
             relate(whole["SPDXID"], relation, part["SPDXID"])
     for path in sorted(p for p in paths if p.endswith(".deb")):
         package = own(path)
-        packages[package["SPDXID"]] = package
+        packages.update({package["SPDXID"]: package, uthash["SPDXID"]: uthash})
         relate("SPDXRef-DOCUMENT", "DESCRIBES", package["SPDXID"])
         relate(package["SPDXID"], "STATIC_LINK", uthash["SPDXID"])
         for entry in bundled() if package["name"] == "quorate-coordinator" else []:
@@ -144,7 +149,7 @@ def main(version: str, paths: list[str]) -> None:
 
     made = datetime.datetime.fromtimestamp(int(os.environ["SOURCE_DATE_EPOCH"]), datetime.timezone.utc)
     content: dict[str, Any] = {"packages": [*packages.values(), SYSTEM], "relationships": relations}
-    document = {"spdxVersion": "SPDX-2.3", "dataLicense": "CC0-1.0", "SPDXID": "SPDXRef-DOCUMENT", "name": f"quorate-{version}",
+    document = {"spdxVersion": "SPDX-2.3", "dataLicense": "CC0-1.0", "SPDXID": "SPDXRef-DOCUMENT", "name": f"{NAME}-{version}",
                 "documentNamespace": "urn:uuid:" + str(uuid.uuid5(uuid.NAMESPACE_OID, json.dumps(content))),
                 "creationInfo": {"created": made.strftime("%Y-%m-%dT%H:%M:%SZ"), "creators": ["Tool: quorate-make-release"]}, **content}
     print(json.dumps(document, indent=1))

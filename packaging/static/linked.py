@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
-"""usage: linked.py ARCH PROGRAM…     Records what these static programs of ARCH contain, according to the linker's maps.
+"""usage: linked.py [http3-]ARCH PROGRAM…     Records what these static programs contain, according to the linker's maps.
 
-It writes linked.json, for the bill of materials, and PROGRAM.licenses.txt, with the copyright files, into build/static/ARCH."""
+It writes linked.json, for the bill of materials, and PROGRAM.licenses.txt, with the copyright files, into build/static/[http3-]ARCH."""
 import functools
 import glob
 import json
@@ -18,9 +18,9 @@ LICENSES = {
     "glib2.0": "LGPL-2.1-or-later", "sqlite3": "blessing",
     "jansson": "MIT", "libevent": "BSD-3-Clause", "libidn2": f"({GNU_DUAL}) AND Unicode-DFS-2016", "libpsl": "MIT AND BSD-3-Clause AND MPL-2.0",
     "libunistring": GNU_DUAL, "libyaml": "MIT", "libzstd": "BSD-3-Clause OR GPL-2.0-only", "nanomsg": "MIT", "nghttp2": "MIT",
-    "openssl": "Apache-2.0", "pcre2": "BSD-3-Clause", "uthash": "BSD-1-Clause", "zlib": "Zlib",
+    "nghttp3": "MIT", "ngtcp2": "MIT", "openssl": "Apache-2.0", "pcre2": "BSD-3-Clause", "uthash": "BSD-1-Clause", "zlib": "Zlib",
 }
-SOURCES = Path("build/static/sources")
+SOURCES = Path("build/static", "http3-sources" if sys.argv[1].startswith("http3-") else "sources")
 Library = tuple[str, str, Path]  # source package, version, copyright file
 
 
@@ -66,7 +66,7 @@ def libraries_of(arch: str, program: str) -> set[Library]:
             libraries.add(of_source(Path(archive).stem.removeprefix("lib")))
         elif Path(archive).parent != work:
             libraries.add(of_compiler(archive))
-    return libraries
+    return set({library[:2]: library for library in sorted(libraries)}.values())  # a source package can have several packages
 
 
 def license_of(name: str) -> str:

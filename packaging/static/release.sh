@@ -1,16 +1,17 @@
 #!/bin/sh
-# usage: release.sh DIRECTORY VERSION ARCH…     (by `make release`) fills DIRECTORY with the static programs, the licences of what they
-# contain, and an archive of the probe's files for systemd, which is unpacked in / on hosts without the command line.
+# usage: release.sh DIRECTORY VERSION [http3-]ARCH…     (by `make release`) fills DIRECTORY with the static programs, the licences of what
+# they contain, and an archive of the probe's files for systemd, which is unpacked in / on hosts without the command line.
 set -eu
 out=$1 version=$2
 shift 2
 mkdir -p "$out"
-for arch; do
+for build; do
+    arch=${build#http3-}
     for program in quorate-probe quorate-coordinator quorate; do
-        [ "$arch" != armhf ] || [ $program = quorate-probe ] || continue
-        name=$program-$version-linux-$arch
-        cp "build/static/$name" "$out/" || { echo "make release: run make static ARCH=$arch first" >&2; exit 1; }
-        cp "build/static/$arch/$program.licenses.txt" "$out/$name.licenses.txt"
+        case $build in armhf | http3-*) [ $program = quorate-probe ] || continue ;; esac
+        name=$program-${build%"$arch"}$version-linux-$arch
+        cp "build/static/$name" "$out/" || { echo "make release: run make static-all first" >&2; exit 1; }
+        cp "build/static/$build/$program.licenses.txt" "$out/$name.licenses.txt"
     done
 done
 

@@ -2,14 +2,13 @@
 # usage: sources.sh DIRECTORY [NAME=VERSION…]     downloads Debian's sources of curl and nanomsg from this machine's mirrors, security
 # updates included, and unpacks them in DIRECTORY. apt verifies them against the signed index. curl gets Debian's patches;
 # of nanomsg only the upstream archive is used. With names, it downloads those source packages instead, and unpacks nothing.
+# SYSROOT_SUITE names another release of Debian than this machine's; curl then comes from its backports.
 set -eu
 mkdir -p "$1/apt/lists/partial"
+suite=${SYSROOT_SUITE:-}
+sh "$(dirname "$0")/../debian/mirrors.sh" deb-src "$suite" ${suite:+backports} >"$1/apt/sources.list"
 cd "$1"
 shift
-suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
-# shellcheck disable=SC2016
-apt-get indextargets --format '$(REPO_URI) $(CODENAME) $(COMPONENT)' 'Created-By: Packages' |
-    awk -v s="$suite" '$2 == s || $2 ~ "^" s "-" { print "deb-src", $1, $2, $3 }' >apt/sources.list
 : >apt/status
 apt() {
     apt-get -qq -o APT::Sandbox::User="$(id -un)" -o Dir::Etc::SourceList="$PWD/apt/sources.list" -o Dir::Etc::SourceParts=- \
@@ -17,7 +16,7 @@ apt() {
 }
 apt update
 [ $# = 0 ] || { apt --download-only --only-source source "$@"; exit; }
-apt --download-only --only-source source curl
+apt --download-only --only-source source "curl${suite:+/$suite-backports}"
 apt --download-only --only-source --tar-only source nanomsg
 apt --download-only --only-source --dsc-only source nanomsg # linked.py reads its version
 rm -rf curl nanomsg

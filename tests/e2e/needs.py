@@ -58,6 +58,7 @@ NEEDS = {
     "xvfb": Need("the X server Xvfb", "build/deps/xvfb", "/usr/bin/Xvfb"),
     "applications": Need("the applications for browser checks", "build/applications/site/react.js", "build/applications/site/react.js"),
     "busybox": Need("BusyBox", "build/deps/busybox"),
+    "qemu_shared": Need("a dynamically linked qemu", "build/deps/qemu-shared", "/usr/bin/qemu-arm"),
     "podman": Need("Podman", "build/deps/podman", "/usr/bin/podman"),
     "apprise": Need("Apprise", "build/deps/apprise", "/usr/bin/apprise"),
     "node": Need("Node.js", "build/deps/node"),

@@ -19,10 +19,11 @@ import time
 import urllib.request
 
 from hosts import Host
-from lab import ROOT, WAIT_S, Child, check, equal, free_port, read, wait_for, write
+from lab import ROOT, WAIT_S, Child, Lab, check, equal, free_port, read, wait_for, write
 from names import Unbound
 from needs import needs
 from peers import Network, Nginx, certificates, server
+from test_clock import faketime
 from test_email import PASSWORD, MailServer
 from test_hosts_manual import as_user, block
 
@@ -33,6 +34,8 @@ BUNDLES = {"Debian": "etc/ssl/certs/ca-certificates.crt", "RHEL": "etc/pki/ca-tr
 TEXTS = {"Shift_JIS": "営業中ｶﾅ", "EUC-JP": "営業中丂", "ISO-2022-JP": "営業中", "EUC-KR": "영업중", "Big5": "營業中", "windows-1252": "geöffnet €",
          "KOI8-R": "открыто", "UTF-16LE": "営業中😀", "UTF-16BE": "営業中😀", "GBK": "营业中"}
 PROGRAMS = ("quorate-coordinator", "quorate-probe", "quorate")
+HTTP3 = "quorate-probe-http3"
+KERNELS = {"amd64": "3.2.0", "arm64": "3.7.0", "armhf": "3.2.0"}  # in the ABI note of Debian 12's crt1.o
 DAYS = 20 * 365  # beyond a time_t of 32 bits
 
 
@@ -42,14 +45,14 @@ def native():
 
 def built(program, arch):
     found = glob.glob(f"{ROOT}/build/static/{program}-[0-9]*-linux-{arch}")
-    equal(len(found), 1, f"files of {program} from `make static ARCH={arch}`")
+    equal(len(found), 1, f"files of {program} from `make static {'HTTP3=1 ' * (program == HTTP3)}ARCH={arch}`")
     return found[0]
 
 
 class Root:
     """A directory with PROGRAMS and the probe's configuration, and qemu if the processor is another."""
 
-    def __init__(self, lab, arch, programs=("quorate-probe",)):
+    def __init__(self, lab, arch, programs=("quorate-probe",), http3=False):
         self.lab, self.dir = lab, lab.file("root")
         for directory in ("etc/quorate", "state", "tmp"):
             os.makedirs(self.file(directory))
@@ -57,7 +60,7 @@ class Root:
         os.chmod(self.file("state"), 0o700)
         os.chmod(self.file("tmp"), 0o1777)
         for program in programs:
-            shutil.copy(built(program, arch), self.file(program))
+            shutil.copy(built(HTTP3 if http3 else program, arch), self.file(program))
         emulator = [] if PROCESSORS[arch] == platform.machine() else ["/qemu"]
         if emulator:
             shutil.copy(f"/usr/bin/qemu-{PROCESSORS[arch]}-static", self.file("qemu"))
@@ -195,9 +198,9 @@ def joins_and_votes(lab, root, url, tls):
     probe.kill()
 
 
-def run_static(lab, arch):
+def run_static(lab, arch, http3=False):
     ca, *tls = certificates(lab, days=DAYS, names="DNS:shop.test,DNS:door.test")
-    url, root = start_servers(lab, tls), Root(lab, arch)
+    url, root = start_servers(lab, tls), Root(lab, arch, http3=http3)
     checks(root, url, ca)
     joins_and_votes(lab, root, url, tls)
 
@@ -234,6 +237,51 @@ def test_static_tolerance(lab):
                 client.sendall(head + b"\r\n\r\nok")
             said = probe.communicate()[0]
             equal(probe.returncode, 0, f"{head!r}: {said}")
+
+
+@needs("netns", "root", "by_name")
+def test_static_http3_arm64(lab: Lab) -> None:
+    """The HTTP/3 build passes the test of the static probe for arm64."""
+    run_static(lab, "arm64", http3=True)
+
+
+@needs("netns", "root", "by_name")
+def test_static_http3_armhf(lab: Lab) -> None:
+    """The HTTP/3 build passes the test of the static probe for armhf."""
+    run_static(lab, "armhf", http3=True)
+
+
+@needs("netns", "root", "by_name")
+def test_static_kernel(lab: Lab) -> None:
+    """No program declares a newer kernel than Debian 12's C library does, and the HTTP/3 build works with the system calls of Linux 3.17."""
+    programs = glob.glob(f"{ROOT}/build/static/quorate*-linux-*")
+    check(built(HTTP3, native()) in programs, f"the programs: {programs}")
+    for path in programs:
+        notes = subprocess.check_output(["readelf", "--notes", path], text=True)
+        equal(re.findall(r"OS: Linux, ABI: (\S+)", notes), [KERNELS[path.rpartition("-")[2]]], f"the kernel that {path} declares")
+    ca, *tls = certificates(lab, days=DAYS, names="DNS:shop.test,DNS:door.test")
+    url, root = start_servers(lab, tls), Root(lab, native(), http3=True)
+    old_kernel = [sys.executable, ROOT + "/tests/e2e/old_kernel.py"]
+    newer = subprocess.run([*old_kernel, sys.executable, "-c", "import os; os.pidfd_open(1)"], capture_output=True, text=True)
+    check("not implemented" in newer.stderr, f"a call of Linux 5.3: {newer.stderr}")
+    root.enter[:0] = root.argv[:0] = old_kernel
+    checks(root, url, ca)
+    joins_and_votes(lab, root, url, tls)
+
+
+@needs("netns", "root", "qemu_shared", "by_name")
+def test_static_2038(lab: Lab) -> None:
+    """The HTTP/3 build for armhf, and its OpenSSL, tell the time after 2038. libfaketime sets the clock of a dynamically linked qemu."""
+    ca, *tls = certificates(lab, days=DAYS)
+    port, expiry = free_port(), time.gmtime().tm_year + DAYS // 365
+    Nginx(lab, "site", [server(f"127.0.0.1:{port}", "return 200;", tls)]).start(("127.0.0.1", port))
+    for year, expected in ((2039, "up"), (expiry + 1, "tls.expired")):
+        env = {"LD_PRELOAD": faketime(), "FAKETIME": f"@{year}-06-15 12:00:00", "DONT_FAKE_MONOTONIC": "1", "SSL_CERT_FILE": ca}
+        done = subprocess.run(["/usr/bin/qemu-arm", built(HTTP3, "armhf"), "check", "-o", "ndjson", "--allow", "127.0.0.0/8", "--timeout", "50s",
+                               f"https://127.0.0.1:{port}/"], env=env, capture_output=True, text=True, timeout=2 * WAIT_S)
+        check(f'"{year}-06-15T' in done.stdout, f"the time of a check in {year}: {done}")
+        result = json.loads(done.stdout)
+        equal("up" if result["verdict"] == "up" else result["reason"], expected, f"a check in {year}: {result}")
 
 
 def answer_queries(lab, server, zone):
@@ -447,20 +495,34 @@ def test_static_release(lab):
     """Each program is published with its licences, and the bill of materials names its libraries and their release of Debian."""
     arch, out, env = native(), lab.file("release"), {**os.environ, "SOURCE_DATE_EPOCH": "1"}
     version = os.path.basename(built("quorate", arch)).removeprefix("quorate-").removesuffix(f"-linux-{arch}")
-    subprocess.run(["sh", "packaging/static/release.sh", out, version, arch], cwd=ROOT, env=env, check=True)
-    files = {program: f"{out}/{program}-{version}-linux-{arch}" for program in PROGRAMS}
-    document = json.loads(subprocess.check_output([sys.executable, "packaging/release/sbom.py", version, *files.values()], cwd=ROOT, env=env))
-    entries = {entry["SPDXID"]: entry for entry in document["packages"]}
+    subprocess.run(["sh", "packaging/static/release.sh", out, version, arch, f"http3-{arch}"], cwd=ROOT, env=env, check=True)
+    files = {program: f"{out}/{program}-{version}-linux-{arch}" for program in (*PROGRAMS, HTTP3)}
+    sbom = [sys.executable, "packaging/release/sbom.py", version]
 
-    def parts(whole):
-        return {entries[r["relatedSpdxElement"]]["name"] for r in document["relationships"] if entries.get(r["spdxElementId"], {}).get("name") == whole}
+    def bill(release, *programs):
+        """The versions of the parts of each program, and of Debian."""
+        document = json.loads(subprocess.check_output([*sbom, *map(files.get, programs)], cwd=ROOT, env=env))
+        entries = {entry["SPDXID"]: entry for entry in document["packages"]}
+        equal(entries["SPDXRef-OperatingSystem-debian"]["versionInfo"], release, "the release, for Trivy")
+        purls = [ref["referenceLocator"] for entry in entries.values() for ref in entry.get("externalRefs", [])]
+        equal([purl for purl in purls if purl.startswith("pkg:deb/debian/") and f"?distro=debian-{release}" not in purl], [], "purls without it, for Grype")
+        links = [(r["spdxElementId"], r["relatedSpdxElement"]) for r in document["relationships"]]
+        equal(len(set(links)), len(links), "distinct relationships")
+        return [{entries[part]["name"]: entries[part]["versionInfo"] for whole, part in links if entries.get(whole, {}).get("name") == name}
+                for name in (*(f"{program}-linux-{arch}" for program in programs), "debian")]
 
-    probe, coordinator = parts(f"quorate-probe-linux-{arch}"), parts(f"quorate-coordinator-linux-{arch}")
-    check({"glibc", "curl", "openssl"} <= probe & coordinator & parts(f"quorate-linux-{arch}") & parts("debian"), "libraries of all programs")
+    coordinator, probe, cli, system = map(set, bill(platform.freedesktop_os_release()["VERSION_ID"], *PROGRAMS))
+    check({"glibc", "curl", "openssl"} <= probe & coordinator & cli & system and "ngtcp2" not in system, "libraries of all programs")
     check({"glib2.0", "sqlite3", "preact"} <= coordinator - probe, f"what the probe lacks: {coordinator - probe}")
     notices = read(files["quorate-coordinator"] + ".licenses.txt")
     check(re.search(r"glib2\.0 \S+: LGPL", notices) and "preact" in notices, "the coordinator's licences")
-    release = platform.freedesktop_os_release()["VERSION_ID"]
-    equal(entries["SPDXRef-OperatingSystem-debian"]["versionInfo"], release, "the release, for Trivy")
-    purls = [ref["referenceLocator"] for entry in entries.values() for ref in entry.get("externalRefs", [])]
-    equal([purl for purl in purls if purl.startswith("pkg:deb/debian/") and f"?distro=debian-{release}" not in purl], [], "purls without it, for Grype")
+
+    versions, http3_system = bill("13", HTTP3)
+    check(versions == http3_system and "~bpo13" in versions["curl"] and "gcc-14" in versions, f"the libraries of the HTTP/3 build: {versions}")
+    with open(files[HTTP3], "rb") as program:
+        content, notices = program.read(), read(files[HTTP3] + ".licenses.txt")
+    for library, prefix in (("curl", "libcurl/"), ("openssl", "OpenSSL "), ("ngtcp2", ""), ("nghttp3", "")):
+        check((prefix + versions[library].partition("-")[0]).encode() in content, f"{library} {versions[library]} in the probe itself")
+        check(f"{library} {versions[library]}: " in notices, f"the licence of {library}")
+    mixed = subprocess.run([*sbom, *files.values()], cwd=ROOT, env=env, capture_output=True, text=True)
+    check("a document of their own" in mixed.stderr, f"one document for both builds: {mixed.stderr}")
