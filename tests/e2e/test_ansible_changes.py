@@ -8,10 +8,11 @@ import time
 
 from fleet import HERE, Fleet
 from hosts import Host
-from lab import ROOT, Api, check, equal, read, wait_for, write
+from lab import ROOT, Api, Lab, check, equal, read, wait_for, write
 from needs import needs
 from peers import Network, run
 from playbook import local
+from test_static import built, native
 
 MONITORS = f"monitors: [{{name: controller, ping: {HERE}, interval: 2s, timeout: 1s}}]\n"
 DROP_IN = "/etc/systemd/system/quorate-probe.service.d/no-user-namespace.conf"
@@ -36,9 +37,9 @@ class Mixed(Fleet):
         shutil.copytree(os.path.join(ROOT, "ansible/example"), self.folder)
         self.write_packages()
         os.makedirs(self.static)
-        built = glob.glob(f"{ROOT}/build/static/quorate-probe-*-linux-{run('dpkg', '--print-architecture').strip()}")
-        check(built, "no static probe in build/static: make static")
-        self.binary = shutil.copy(max(built, key=os.path.getmtime), self.static)
+        found = glob.glob(f"{ROOT}/build/static/quorate-probe-[0-9]*-linux-{run('dpkg', '--print-architecture').strip()}")
+        check(found, "no static probe in build/static: make static")
+        self.binary = shutil.copy(max(found, key=os.path.getmtime), self.static)
         write(self.folder + "/monitors.yml", MONITORS)
         self.variables, self.probe_names = {}, ["debian-1", "other-1"]
         self.vault_password = write(lab.file("vault-password"), "unused\n", 0o600)
@@ -151,6 +152,45 @@ def stage_remove(fleet):
     equal(fleet.connect().api.items("/api/v1/probes"), [], "registered probes")
     equal(sorted(fleet.other.files() ^ fleet.bare), [], "files that differ on the host without apt")
     equal(fleet.other.sh("grep -h quorate /etc/passwd /etc/group; pgrep quorate", ok=False), "", "users and processes")
+
+
+@needs("netns", "root", "hosts", "by_name", limit=1800)
+def test_ansible_http3(lab: Lab) -> None:
+    """quorate_probe_install replaces the package and the static probe by the HTTP/3 build, and back. The probe keeps its token, and votes."""
+    fleet = Mixed(lab)
+    host, fleet.probe_names = fleet.debian, ["debian-1"]
+    static, http3 = (run("sha256sum", file).split()[0] for file in (fleet.binary, shutil.copy(built("quorate-probe-http3", native()), fleet.static)))
+    fleet.run("deploy", "site")
+    fleet.wait_votes()
+
+    def identity() -> tuple[str, str]:
+        return host.sh("sha256sum /var/lib/quorate-probe/token"), configuration(host)
+
+    def running() -> str:
+        return str(host.sh(f"sha256sum </proc/{host.pid('quorate-probe')}/exe").split()[0])
+
+    def change(log: str, install: str, binary: str) -> None:
+        fleet.variables["quorate_probe_install"] = install
+        fleet.run(log, "site", "--tags", "probes")
+        fleet.wait_votes()
+        equal((running(), identity(), host.sh("systemctl is-enabled quorate-probe")), (binary, before, "enabled"), f"the probe after {log}")
+
+    before, packaged = identity(), running()
+    broken = write(os.path.join(fleet.static, f"quorate-probe-http3-99.0.0-linux-{native()}"), "#!/bin/sh\nexit 1\n")
+    recap = fleet.run("broken", "site", "--tags", "probes", fails=True, quorate_probe_install="http3")
+    check("restored, and it runs again" in recap.text, recap.text[-4000:])
+    equal((running(), host.sh("dpkg --verify quorate-probe | grep -v /usr/share/", ok=False)), (packaged, ""), "the package after a broken binary")
+    os.remove(broken)
+
+    change("from-package", "http3", http3)
+    # An operator tidies up, with the settings of a minimal system.
+    host.sh("dpkg --purge quorate-probe && apt-get -y autoremove --purge -o APT::AutoRemove::RecommendsImportant=0 -o APT::AutoRemove::SuggestsImportant=0")
+    host.sh("test -s /etc/ssl/certs/ca-certificates.crt && systemctl restart quorate-probe")
+    equal(identity(), before, "token and configuration after the tidying")
+    equal(fleet.run("again", "site", "--tags", "probes").sum("changed"), 0, "changes of a second run")
+    change("static", "static", static)
+    change("from-static", "http3", http3)
+    change("package", "package", packaged)
 
 
 @needs("netns", "root", "hosts", "by_name", limit=5400)

@@ -6,8 +6,8 @@ name: static_binary
 short_description: Finds the newest static probe binary in a folder of the controller
 version_added: 0.2.0
 description:
-  - The files are named C(quorate-probe-VERSION-linux-ARCHITECTURE), as C(make static) and the releases name them.
-positional: architecture
+  - The files are named C(PROGRAM-VERSION-linux-ARCHITECTURE), as C(make static) and the releases name them.
+positional: architecture, program
 options:
   _input:
     description: The folder.
@@ -17,6 +17,10 @@ options:
     description: C(amd64), C(arm64) or C(armhf).
     type: str
     required: true
+  program:
+    description: C(quorate-probe), or C(quorate-probe-http3) for the build with HTTP/3.
+    type: str
+    default: quorate-probe
 """
 
 EXAMPLES = r"""
@@ -39,9 +43,9 @@ from collections.abc import Callable
 from ansible_collections.quorate.quorate.plugins.module_utils.deb import version_key
 
 
-def static_binary(folder: str, architecture: str) -> dict[str, str]:
+def static_binary(folder: str, architecture: str, program: str = "quorate-probe") -> dict[str, str]:
     folder = os.path.abspath(os.path.expanduser(folder))
-    pattern = re.compile(rf"quorate-probe-(\d.*)-linux-{re.escape(architecture)}")
+    pattern = re.compile(rf"{re.escape(program)}-(\d.*)-linux-{re.escape(architecture)}")
     found = [m for m in map(pattern.fullmatch, os.listdir(folder) if os.path.isdir(folder) else []) if m]
     if not found:
         return {}
@@ -52,5 +56,5 @@ def static_binary(folder: str, architecture: str) -> dict[str, str]:
 
 
 class FilterModule:
-    def filters(self) -> dict[str, Callable[[str, str], dict[str, str]]]:
+    def filters(self) -> dict[str, Callable[[str, str, str], dict[str, str]]]:
         return {"static_binary": static_binary}

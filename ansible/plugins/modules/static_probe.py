@@ -7,7 +7,8 @@ module: static_probe
 short_description: Installs or removes the static probe binary, with its unit, user and directories
 version_added: 0.2.0
 description:
-  - Used by the role C(quorate.quorate.probe) on hosts for which there is no package.
+  - Used by the role C(quorate.quorate.probe) on hosts for which there is no package, and where the inventory asks for the binary.
+  - It replaces an installed package, and keeps the probe's state and configuration.
   - The files have the paths of the Debian package, so that the package can replace them later.
   - If the probe does not start after an upgrade, the previous files are restored.
 author:
@@ -53,6 +54,7 @@ import os
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorate.quorate.plugins.module_utils.deb import apt_get, last_words
 from ansible_collections.quorate.quorate.plugins.module_utils.systemd import File, Service, ServiceError, read, write
 
 NAME = "quorate-probe"
@@ -66,8 +68,17 @@ PATHS = {
 }
 
 
-def is_packaged() -> bool:
-    return os.path.exists(f"/var/lib/dpkg/info/{NAME}.md5sums")
+def is_packaged(name: str = NAME) -> bool:
+    return os.path.exists(f"/var/lib/dpkg/info/{name}.md5sums")
+
+
+def purge_package(module: Any) -> None:
+    """The package's postrm would delete the token. After a mere removal, it would still do so whenever somebody purges old packages."""
+    module.run_command(["apt-mark", "manual", "ca-certificates"], check_rc=True)  # or autoremove would take the trusted certificates
+    write(f"/var/lib/dpkg/info/{NAME}.postrm", None)
+    rc, said = apt_get(module, ["DPkg::Lock::Timeout=120"], ["--allow-change-held-packages", "purge", NAME])
+    if rc:
+        raise ServiceError(f"cannot remove the package {NAME}: {last_words(said)}")
 
 
 def matches(file: File | None, sha256: str) -> bool:
@@ -79,13 +90,19 @@ def installed_version(module: Any) -> str:
     return str(words[1]) if len(words) > 1 else "unknown"
 
 
+def install(module: Any, files: dict[str, File | None]) -> None:
+    # The probe tests once, at its start, whether it may ping. In a container the setting may be read-only.
+    Service(module, NAME, files).commit(("systemd-sysusers", PATHS["sysusers"]), ("systemd-tmpfiles", "--create", PATHS["tmpfiles"]),
+                                        ("sh", "-c", "/usr/lib/systemd/systemd-sysctl 50-quorate-probe.conf || true"))
+
+
 def present(module: Any) -> dict[str, Any]:
-    if is_packaged():
-        raise ServiceError(f"the package {NAME} is installed: run 'apt-get remove {NAME}' first, or set quorate_probe_install to package")
+    if is_packaged("quorate-browser"):
+        raise ServiceError("quorate-browser needs the package: run 'apt purge quorate-browser' first, or set quorate_probe_install to package")
     version, sha256 = module.params["version"], module.params["sha256"]
     wanted: dict[str, File | None] = {path: File(module.params["files"][key].encode()) for key, path in PATHS.items()}
     binary = read(BINARY)
-    if matches(binary, sha256) and not Service(module, NAME, wanted).previous:
+    if matches(binary, sha256) and not is_packaged() and not Service(module, NAME, wanted).previous:
         return dict(changed=False, diff=dict(before={NAME: version}, after={NAME: version}))
     try:
         before = installed_version(module) if binary else "none"
@@ -98,10 +115,12 @@ def present(module: Any) -> dict[str, Any]:
         binary = read(module.params["src"])
     if binary is None or not matches(binary, sha256):
         raise ServiceError(f"{module.params['src']} does not have the checksum {sha256}")
-    service = Service(module, NAME, {**wanted, BINARY: File(binary.content, 0o755)})
-    # The probe tests once, at its start, whether it may ping. In a container the setting may be read-only.
-    service.commit(("systemd-sysusers", PATHS["sysusers"]), ("systemd-tmpfiles", "--create", PATHS["tmpfiles"]),
-                   ("sh", "-c", "/usr/lib/systemd/systemd-sysctl 50-quorate-probe.conf || true"))
+    wanted[BINARY] = File(binary.content, 0o755)
+    install(module, wanted)
+    # The package goes only after the binary has started in its place, so that a failure leaves it whole. It takes the new files along.
+    if is_packaged():
+        purge_package(module)
+        install(module, wanted)
     return dict(changed=True, diff=diff)
 
 

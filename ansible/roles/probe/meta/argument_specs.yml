@@ -79,10 +79,10 @@ argument_specs:
         default: 60
       quorate_probe_install:
         description:
-          - Whether the host gets the Debian package or the static binary.
+          - Whether the host gets the Debian package, the static binary, or its build with HTTP/3. A change keeps the token and configuration.
           - C(auto) chooses the binary for hosts without apt, for Debian before 12, for Ubuntu before 24.04, and for 32-bit ARM.
         type: str
-        choices: [auto, package, static]
+        choices: [auto, package, static, http3]
         default: auto
       quorate_probe_static:
         description: Folder on the controller with the static binaries, as C(make static) leaves them. Relative to the inventory's folder.

@@ -1,7 +1,7 @@
 ---
 - name: Find the static binary on the controller
   ansible.builtin.set_fact:
-    quorate_probe_binary: "{{ quorate_probe_static_folder | quorate.quorate.static_binary(quorate_probe_architecture) }}"
+    quorate_probe_binary: "{{ quorate_probe_static_folder | quorate.quorate.static_binary(quorate_probe_architecture, quorate_probe_static_name) }}"
 
 - name: Refuse a host that the static binary is not made for
   ansible.builtin.fail:
@@ -13,8 +13,9 @@
 - name: Report a missing binary
   ansible.builtin.fail:
     msg: >-
-      {{ quorate_probe_static_folder }} has no quorate-probe-VERSION-linux-{{ quorate_probe_architecture }}. Download it from a release,
-      or run 'make static ARCH={{ quorate_probe_architecture }}'; quorate_probe_static names the folder
+      {{ quorate_probe_static_folder }} has no {{ quorate_probe_static_name }}-VERSION-linux-{{ quorate_probe_architecture }}. Download it from a release,
+      or run 'make static {{ "HTTP3=1 " if quorate_probe_install == "http3" else "" }}ARCH={{ quorate_probe_architecture }}';
+      quorate_probe_static names the folder
   when: quorate_probe_binary | length == 0
 
 - name: Compare with what the host has

@@ -74,7 +74,8 @@ quorate_probe_oldest_releases: {Debian: 12, Ubuntu: 24}
 quorate_probe_has_package: >-
   {{ ansible_facts.pkg_mgr == 'apt' and quorate_probe_architecture != 'armhf'
      and ansible_facts.distribution_major_version | int(99) >= quorate_probe_oldest_releases.get(ansible_facts.distribution, 0) }}
-quorate_probe_is_static: "{{ quorate_probe_install == 'static' or (quorate_probe_install == 'auto' and not quorate_probe_has_package | bool) }}"
+quorate_probe_is_static: "{{ quorate_probe_install in ['static', 'http3'] or (quorate_probe_install == 'auto' and not quorate_probe_has_package | bool) }}"
+quorate_probe_static_name: "quorate-probe{{ '-http3' if quorate_probe_install == 'http3' else '' }}"
 quorate_probe_static_folder: >-
   {{ quorate_probe_static if quorate_probe_static is abs or quorate_probe_static.startswith('~')
      else inventory_dir | default('.', true) ~ '/' ~ quorate_probe_static }}
