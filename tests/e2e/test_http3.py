@@ -162,7 +162,7 @@ def test_http3_fleet(lab):
     lab.wait_connected(c, Released().run(lab.probe(c, "old-1", "old", **options)).start())
     words = ("--http-version", "3", "--interval", "2s", "--timeout", "2s")
     done = lab.cli(c, "monitor", "add", "first", "--http", f"https://nginx.{ZONE}/", *words)
-    check(done.returncode != 0 and "has no HTTP/3" in done.stderr and "trixie-backports" in done.stderr, f"the refusal: {done.stdout}{done.stderr}")
+    check(done.returncode != 0 and "has no HTTP/3" in done.stderr and "quorate_probe_install: http3" in done.stderr, f"the refusal: {done.stdout}{done.stderr}")
 
     users = {"a": 0, "b": 1, "c": 2}  # the firewall tells the probes apart by their groups
     lab.wait_connected(c, *(current_programs(lab).run(lab.probe(c, f"{region}-1", region, prefix=["setpriv", f"--regid={gid}", "--clear-groups"], **options)).start()
