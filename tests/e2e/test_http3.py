@@ -165,7 +165,8 @@ def test_http3_fleet(lab):
     check(done.returncode != 0 and "has no HTTP/3" in done.stderr and "quorate_probe_install: http3" in done.stderr, f"the refusal: {done.stdout}{done.stderr}")
 
     users = {"a": 0, "b": 1, "c": 2}  # the firewall tells the probes apart by their groups
-    lab.wait_connected(c, *(current_programs(lab).run(lab.probe(c, f"{region}-1", region, prefix=["setpriv", f"--regid={gid}", "--clear-groups"], **options)).start()
+    current = current_programs(lab)  # once, because a script cannot be started while it is being rewritten
+    lab.wait_connected(c, *(current.run(lab.probe(c, f"{region}-1", region, prefix=["setpriv", f"--regid={gid}", "--clear-groups"], **options)).start()
                             for region, gid in users.items()))
     example, = (text for _, _, text in blocks("docs/check-types.md") if text.startswith(HTTP3_EXAMPLE))
     done = lab.cli(c, "apply", "--dry-run", "-f", "-", input=example)
