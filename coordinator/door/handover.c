@@ -127,7 +127,7 @@ struct bufferevent *handover_client(struct loop *loop)
 
 	ensure(context && SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) == 1);
 	if (tls_groups_classical())
-		(void)SSL_CTX_set1_groups_list(context, tls_groups_classical());
+		(void)SSL_CTX_set1_groups_list(context, (char *)(uintptr_t)tls_groups_classical());
 	SSL *ssl = SSL_new(context);
 	SSL_CTX_free(context);
 	ensure(ssl && SSL_set_alpn_protos(ssl, alpn, sizeof(alpn) - 1) == 0);

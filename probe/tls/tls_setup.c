@@ -84,7 +84,7 @@ static void set_key_exchange(SSL_CTX *ctx, bool post_quantum)
 {
 	const char *groups = post_quantum ? tls_groups_post_quantum() : tls_groups_classical();
 	if (groups != NULL)
-		(void)SSL_CTX_set1_groups_list(ctx, groups);
+		(void)SSL_CTX_set1_groups_list(ctx, (char *)(uintptr_t)groups);
 	else if (post_quantum)
 		(void)SSL_CTX_add_custom_ext(ctx, RESERVED_EXTENSION, SSL_EXT_CLIENT_HELLO,
 			add_padding, NULL, NULL, NULL, NULL);
