@@ -3,6 +3,7 @@
 
 A probe numbers its results from 1, and forgets one only when a coordinator has acknowledged it. So a number that is neither stored nor in
 the spool is a broken promise, with one exception: kill -9 loses the results of the last second that are not stored yet (docs/protocol.md).
+At the short intervals of these tests, that also holds for results that repeat "up".
 Such a loss leaves a gap when the store has refused one result and has taken a later one.
 """
 from collections.abc import Iterable, Sequence

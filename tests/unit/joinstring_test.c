@@ -194,7 +194,7 @@ static void bytes_not_texts(void **state)
 static void the_specification_lists_every_field(void **state)
 {
 	(void)state;
-	char *page = read_page("docs/protocol.md");
+	char *page = read_page("docs/reference/protocol-fields.md");
 	section_fits(page, &join_string_schema);
 	section_fits(page, &join_request_schema);
 	free(page);

@@ -44,7 +44,7 @@ static void tables_fit_the_names(void **state)
 static void the_specification_lists_every_field(void **state)
 {
 	(void)state;
-	char *page = read_page("docs/protocol.md");
+	char *page = read_page("docs/reference/protocol-fields.md");
 	for (int type = 0; type < MESSAGE_TYPE_COUNT; type++)
 		section_fits(page, message_schema((enum message_type)type));
 	free(page);
@@ -56,7 +56,8 @@ static void the_specification_says_what_to_check(void **state)
 	(void)state;
 	static const char *const needed[] = {"id", "revision", "type", "target", "interval",
 		"timeout", "request", "expect", NULL};
-	char *page = read_page("docs/protocol.md"), *section = section_of(page, "monitor");
+	char *page = read_page("docs/reference/protocol-fields.md"),
+	     *section = section_of(page, "monitor");
 	for (int i = 0; needed[i]; i++)
 		row_fits(section, "monitor", field_find(&monitor_schema, needed[i]));
 	section_fits(page, field_find(&monitor_schema, "request")->sub);
@@ -69,7 +70,8 @@ static void the_specification_lists_every_reason(void **state)
 {
 	(void)state;
 	static const char *const class_names[] = {"ok", "down", "warning", "internal"};
-	char *page = read_page("docs/protocol.md"), *section = section_of(page, "reasons");
+	char *page = read_page("docs/reference/protocol-fields.md"),
+	     *section = section_of(page, "reasons");
 	char row[256];
 	assert_int_equal(rows_of(section), REASON_COUNT);
 	for (int i = 0; i < REASON_COUNT; i++) {

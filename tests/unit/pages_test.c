@@ -493,9 +493,9 @@ static void mdoc_sources(struct buf *page)
 // clang-format on
 
 static const struct part parts[] = {
-	MARKDOWN("docs/protocol.md", "result", markdown_result),
-	MARKDOWN("docs/protocol.md", "monitor", markdown_monitor),
-	MARKDOWN("docs/protocol.md", "reasons", markdown_reasons),
+	MARKDOWN("docs/reference/protocol-fields.md", "result", markdown_result),
+	MARKDOWN("docs/reference/protocol-fields.md", "monitor", markdown_monitor),
+	MARKDOWN("docs/reference/protocol-fields.md", "reasons", markdown_reasons),
 	MAN("docs/man/quorate-monitors.5", "kinds", man_kinds),
 	MAN("docs/man/quorate-monitors.5", "options", man_monitor),
 	MAN("docs/man/quorate-monitors.5", "reasons", man_reasons),

@@ -172,7 +172,7 @@ static void answers_come_back(void **state)
 static void the_specification_lists_every_field(void **state)
 {
 	(void)state;
-	char *page = read_page("docs/protocol.md");
+	char *page = read_page("docs/reference/protocol-fields.md");
 	section_fits(page, &preface_schema);
 	section_fits(page, &preface_facts_schema);
 	section_fits(page, &preface_answer_schema);
