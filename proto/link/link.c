@@ -16,7 +16,7 @@
 
 /* The pauses grow, because the attempts of a probe that is cut off cost as much as its checks. */
 #define RECONNECT_MS     100
-#define RECONNECT_MAX_MS 400
+#define RECONNECT_MAX_MS 200
 
 /*
  * The callers have time-outs of their own, and a new request cancels the old one, so nanomsg's

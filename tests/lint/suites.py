@@ -20,7 +20,7 @@ NOT_SUITES = {
     "planner",  # `make sim` runs the same program
     # These measure, and judge nothing. The test of bench-detect is in the set `long`.
     "bench", "bench-checks", "bench-coordinator", "bench-changes", "bench-dashboard", "bench-unusual", "bench-replay", "bench-outages", "bench-arena",
-    "bench-capacity", "bench-learning", "bench-healthy", "bench-detect", "bench-years", "bench-years-history",
+    "bench-capacity", "bench-interfaces", "bench-learning", "bench-healthy", "bench-detect", "bench-years", "bench-years-history",
 }
 NOT_TESTS = {"write_open_alerts"}  # writes a sample
 # A recipe starts other targets on these lines, and end-to-end tests also in the script of `make packages`.
