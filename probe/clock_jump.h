@@ -34,8 +34,9 @@ static inline int64_t clock_jump_interval_ms(const struct clock_jump *t)
 
 void clock_jump_init(struct clock_jump *t, int64_t now_ms, int64_t now_wall_ms);
 /*
- * To be called at least every clock_jump_interval_ms(), and before a result is used. *GAP_MS is how long
- * the loop stalled, or how far the wall clock moved ahead of the monotonic one (negative: back).
+ * To be called at least every clock_jump_interval_ms(), and before a result is used. *GAP_MS is
+ * how long the loop stalled, or how far the wall clock moved ahead of the monotonic one (negative:
+ * back).
  */
 enum clock_jump_kind clock_jump_detect(
 	struct clock_jump *t, int64_t now_ms, int64_t now_wall_ms, int64_t *gap_ms);

@@ -2,8 +2,8 @@
 /*
  * Keeps one stream connected to the coordinator: dials, sends the preface, starts the relay, and
  * dials again when the connection is lost. Only this file decides how long to wait in between.
- * nanomsg tries its unix socket again and again, and finds it only while the coordinator has accepted
- * the probe.
+ * nanomsg tries its unix socket again and again, and finds it only while the coordinator has
+ * accepted the probe.
  */
 #ifndef QUORATE_PROBE_UPLINK_H
 #define QUORATE_PROBE_UPLINK_H

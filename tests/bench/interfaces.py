@@ -54,8 +54,8 @@ class Installation:
         if done.returncode:
             raise Failure(f"quorate {' '.join(argv)}: {done.stderr[-1000:]}")
 
-    def api(self, path: str, body: dict[str, Any]) -> None:
-        self.c.api.must("POST", V1 + path, body, timeout=300)
+    def api(self, path: str, body: dict[str, Any]) -> Any:
+        return self.c.api.must("POST", V1 + path, body, timeout=300)
 
     def ansible(self, *tasks: tuple[str, dict[str, Any]]) -> None:
         door = {"url": f"http://127.0.0.1:{self.c.port}", "api_key": self.c.api.key}

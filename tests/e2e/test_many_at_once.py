@@ -52,7 +52,7 @@ def test_outages_of_all(lab):
     equal(c.api.get(f"{V1}/reports/outages?cursor=5").status, 400, "with another list's cursor")
     before = requests(c)
     equal(json.loads(lab.cli(c, "report", "outages", "--output", "json").stdout)["items"], expected, "the command")
-    equal(requests(c) - before, 2, "its requests, and one for the count")
+    equal(requests(c) - before, 3, "its two requests, and one for the count")
 
 
 @needs(seconds=10)

@@ -16,6 +16,7 @@ EXEMPT = {
     **dict.fromkeys(("getDoor", "rotateDoor", "listCoordinators", "drainCoordinator"), "operation of the coordinator's hosts"),
     "getUsualTimes": "for `quorate rehearse`; the dashboard shows the limits of the explanation",
     "reportAvailability": "for `quorate report`; the dashboard has its figures in the monthly report",
+    "reportOutages": "for `quorate report outages`; the dashboard lists them for each monitor",
     "endSelectedMaintenance": "for deploy scripts; the dashboard ends a window by its id",
     "joinProbe": "called by probes",
     "leaveProbe": "called by probes",
