@@ -45,10 +45,9 @@ static void plan_write(struct agent *a, int64_t not_before_ms)
 }
 
 /* A result that is held back until FLUSH_AT_MS gets as much time for its receipt as others. */
-static void plan_write_after(struct agent *a, int64_t flush_at_ms)
+static int64_t write_at_ms(int64_t flush_at_ms)
 {
-	bool is_held = flush_at_ms > clock_now_ms() + REPORT_DELAY_USUAL_MS;
-	plan_write(a, is_held ? flush_at_ms - REPORT_DELAY_USUAL_MS + BACKLOG_SPOOL_MS : 0);
+	return flush_at_ms - REPORT_DELAY_USUAL_MS + BACKLOG_SPOOL_MS;
 }
 
 void agent_write_cb(void *arg)
@@ -76,7 +75,7 @@ void agent_add(struct agent *a, struct result *take, int64_t ended_at_ms)
 	if (take->loop_lag_us > a->lag_us)
 		a->lag_us = take->loop_lag_us;
 	backlog_add(&a->backlog, take, ended_at_ms);
-	plan_write_after(a, a->flush_at_ms);
+	plan_write(a, write_at_ms(flush_at_ms));
 	agent_plan_report(a);
 }
 
@@ -287,8 +286,10 @@ static void on_report_accepted(struct agent *a, bool stored)
 {
 	if (stored) {
 		backlog_flight_stored(&a->backlog);
+		bool holds = a->backlog.waiting && !a->backlog.seen &&
+			     a->flush_at_ms > clock_now_ms() + REPORT_DELAY_USUAL_MS;
 		timer_stop(&a->write); /* it was set for these results */
-		plan_write_after(a, a->backlog.waiting && !a->backlog.seen ? a->flush_at_ms : 0);
+		plan_write(a, holds ? write_at_ms(a->flush_at_ms) : 0);
 		if (a->batch > 0)
 			/* The store works, so the other results can follow at once. */
 			a->seen_retry_at_ms = 0;

@@ -606,8 +606,10 @@ static void repeated_ups_share_a_report_and_spare_the_disk(void **state)
 {
 	struct world *w = steady(state);
 	add(w, 1, VERDICT_UP);
-	test_advance(w->loop, 2000);
+	test_advance(w->loop, 2900);
 	add(w, 2, VERDICT_UP);
+	test_advance(w->loop, 10);
+	assert_false(has_spooled(w));
 	wait_for(w, reports_n, 1);
 	expect_report(w, 0, "4 3");
 	assert_int_equal(w->reports[0].age_ms, 3000);
@@ -621,6 +623,8 @@ static void news_takes_held_results_along(void **state)
 	add(w, 1, VERDICT_UP);
 	test_advance(w->loop, 1000);
 	add(w, 3, VERDICT_UP);
+	test_advance(w->loop, 10);
+	assert_false(has_spooled(w));
 	wait_for(w, reports_n, 1);
 	expect_report(w, 0, "4 3");
 	assert_int_equal(w->reports[0].age_ms, 1020);
