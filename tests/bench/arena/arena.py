@@ -76,6 +76,7 @@ def run_seed(seed: int, minutes: int, programs: Path, previous: Path | None, fol
     world = World(folder / "world", Journal(folder / "journal.jsonl"), events)
     systems = start_all(world, programs)
     if previous:
+        world.machines = {place: world.add_machine(place) for place in world.machines}  # the door's port is taken on the first ones
         systems.append(Quorate(PREVIOUS, world, previous.resolve(), fleet=True))
     time.sleep(WARM_UP)
     play(events, minutes * 60, world, systems)
