@@ -23,8 +23,8 @@ import traceback
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "e2e"))
 
+from kit.names import Unbound
 from lab import BUILD, REGIONS, ROOT, Failure, Lab, free_port, read, wait_for, write
-from names import Unbound
 from peers import Nginx, Receiver, certificates, may_ping, server
 
 FOLDER = os.path.join(ROOT, "build/demo")

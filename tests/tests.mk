@@ -14,7 +14,7 @@ UNIT        := $(call program,$(UNIT_SRC))
 UNIT_PLAIN  := $(filter-out $(call needing,),$(UNIT))
 FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
 SIMULATORS  := $(addprefix $(BUILD)/tests/,fleet lease planner)
-SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/operations/*/*.[ch] tests/analyzer/*/*/*.h)
+SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/operations/*/*.[ch] tests/lint/analyzer/*.h tests/lint/analyzer/*/*/*.h)
 
 .PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-histories check-slow check-libraries check-all \
 	check-chroot check-source-stage ci-deps test-programs unit unit-light unit-namespaces sim scenarios models fleet year leases planner fuzz fuzz-run fuzz-replay coverage lint format pages

@@ -10,7 +10,7 @@ build/web/files.c: $(filter-out %.mk,$(wildcard coordinator/web/*.* coordinator/
 build/web/none.c: coordinator/web/web.mk
 	@mkdir -p $(@D)
 	@printf '%s\n' '#include "coordinator/api/pages/pages.h"' 'const struct web_file web_files[2] = {{0}};' 'const size_t web_files_n = 0;' >$@
-# Only the type checker reads the types of the API. The generator needs an older TypeScript, so it is among the packages of tests/client.
+# Only the type checker reads the types of the API. The generator needs an older TypeScript, so it is among the packages of tests/e2e/npm/client.
 build/web/openapi.d.ts: docs/reference/openapi.json build/client/.done build/web/.packages
 	$(Q)build/client/node_modules/.bin/openapi-typescript $< --default-non-nullable=false -o $@ >/dev/null
 .PHONY: web-check web-dev

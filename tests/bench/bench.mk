@@ -50,7 +50,7 @@ bench-interfaces: all | build/deps/small build/deps/e2e build/deps/peers-basic
 bench-changes: all $(BUILD)/tests/bench/played_probes
 	$(Q)BUILD=$(BUILD) $(PYTHON) tests/bench/changes.py
 bench-dashboard: all $(addprefix $(BUILD)/tests/bench/,played_probes turns.so) | build/deps/browser
-	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(PYTHON) tests/bench/dashboard.py
+	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(PYTHON) tests/bench/dashboard_list.py
 bench-unusual: $(BUILD)/tests/bench/unusual
 	$(Q)$< $(DATA)
 bench-replay: $(BUILD)/tests/fleet

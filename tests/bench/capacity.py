@@ -13,10 +13,10 @@ import sys
 import time
 
 from coordinator import INTERVAL_S, SEATS, Bench, Played, memory_mb, rounded, seconds_of, show  # it also makes tests/e2e importable
-from lab import Coordinator, Lab, free_port, wait_for, write
 from page import machine
+from kit.postgresql import Postgresql
+from lab import Coordinator, Lab, free_port, wait_for, write
 from peers import Nginx, server
-from postgresql import Postgresql
 
 CASES = "postgresql:100000 sqlite:300000 postgresql:300000 probes:500"
 TITLES = {"sqlite": "SQLite", "postgresql": "PostgreSQL"}

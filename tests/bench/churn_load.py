@@ -8,9 +8,9 @@ import os
 import shutil
 from typing import Callable, Iterator
 
+from kit.probes import Joined
 from lab import BUILD, Child, Lab, free_port, read, write
 from peers import Nginx, Receiver, Stream, certificates, server
-from test_join import Joined
 
 V1 = "/api/v1"
 Life = Iterator[float]

@@ -15,10 +15,10 @@ import urllib.request
 from typing import Any, Callable
 
 from coordinator import MANY, seconds_of  # it also makes tests/e2e importable
-from lab import BUILD, Failure, Lab, write
 from page import machine
+from kit.playbook import local
+from lab import BUILD, Failure, Lab, write
 from peers import Site
-from playbook import local
 
 V1 = "/api/v1"
 SIZES = [int(n) for n in (os.environ.get("MONITORS") or "30 3000").split()]

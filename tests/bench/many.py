@@ -13,8 +13,8 @@ from ground import PROBER, SERVER, on, wait_for
 from report import QUICK, figure, goal
 
 sys.path.insert(0, os.path.join(ground.ROOT, "tests/e2e"))
+from kit.checks import limited
 from lab import Lab
-from test_memory import limited
 
 UNIT_MB = 256  # MemoryMax of the probe's unit
 MONITORS = 10000

@@ -11,8 +11,8 @@ import time
 from typing import Any
 
 from coordinator import Coordinator, Lab, loop_s
+from kit.postgresql import Postgresql
 from lab import REGIONS, equal
-from postgresql import Postgresql
 
 V1 = "/api/v1"
 MONITORS = int(os.environ.get("MONITORS") or 10000)

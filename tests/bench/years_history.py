@@ -11,8 +11,8 @@ import sqlite3
 import time
 
 from years_sample import DAY_S, HOUR_S, Sample, database, enter_namespace  # it also makes tests/e2e importable
+from kit.past_outages import PastOutages
 from lab import BUILD, Lab
-from past_outages import PastOutages
 
 AGES = {"one year": 365, "five years": 5 * 365}  # in days
 OUTAGES_PER_DAY, OUTAGE_S, DAYS_PER_RESTART = 41, 300, 30

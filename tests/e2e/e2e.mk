@@ -35,12 +35,12 @@ released: | build/deps/build
 
 # The packages of web frameworks, a generated client, the SDKs of notification providers, and an OpenID provider.
 # Node.js may come from elsewhere than Debian.
-build/applications/.done build/client/.done build/providers/.done build/oidc/.done: build/%/.done: tests/%/package-lock.json
-	$(Q)sh packaging/deps.sh nodejs npm && mkdir -p $(@D) && cp tests/$*/package.json $< $(@D)
+build/applications/.done build/client/.done build/providers/.done build/oidc/.done: build/%/.done: tests/e2e/npm/%/package-lock.json
+	$(Q)sh packaging/deps.sh nodejs npm && mkdir -p $(@D) && cp tests/e2e/npm/$*/package.json $< $(@D)
 	$(Q)npm ci --prefix $(@D) --engine-strict --loglevel=error --ignore-scripts --no-audit --no-fund >/dev/null && touch $@
 
 # The targets of browser checks, built with real frameworks.
-build/applications/site/react.js: build/applications/.done $(wildcard tests/applications/*.js tests/applications/*.jsx)
+build/applications/site/react.js: build/applications/.done $(wildcard tests/e2e/npm/applications/*.js tests/e2e/npm/applications/*.jsx)
 	$(Q)rm -rf $(@D) && cp $(filter tests/%,$^) $(<D) && cd $(<D) && node_modules/.bin/esbuild react.jsx vue.js htmx.js environment.js \
 		--bundle --splitting --format=esm --jsx=automatic --minify --log-level=error --outdir=site
 
@@ -76,8 +76,8 @@ cluster:
 
 # The changed copies of the sources are linked before the libraries, which have the originals.
 MUTANTS := without_fences wall_clocks beats_wait all_sessions nobody
-$(BUILD)/mutants/%/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)) $(call lib,coordinator core proto) tests/e2e/mutants.py
-	$(Q)$(PYTHON) tests/e2e/mutants.py $* $(@D)
+$(BUILD)/mutants/%/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)) $(call lib,coordinator core proto) tests/e2e/storage/mutants.py
+	$(Q)$(PYTHON) tests/e2e/storage/mutants.py $* $(@D)
 	$(call link,$(ALL_CFLAGS) $(LIBPQ_CFLAGS) $(@D)/*.c $(filter %.o %.a,$^))
 mutants: $(MUTANTS:%=$(BUILD)/mutants/%/quorate-coordinator)
 MUTANT_TESTS := $(addprefix cluster_,$(MUTANTS))

@@ -23,7 +23,7 @@ import time
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from contract import Watcher
+    from kit.contract import Watcher
 
 # Compares the answers of coordinators with their openapi.json. The runner of the tests sets it; the demo does without.
 watcher: "Watcher | None" = None

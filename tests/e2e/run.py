@@ -2,14 +2,15 @@
 # SPDX-License-Identifier: MIT
 """Runs end-to-end tests: run.py [--prerequisites] [--jobs N] {--set SET [--subject WORD]... | NAME ... | list}
 
-Each test is a function test_NAME in tests/e2e/test_*.py that declares what it needs (needs.py). It runs in a process of its own,
-in namespaces of its own (network, mounts, processes) where this machine allows that, so that nothing it starts can outlive it or
+Each test is a function test_NAME in a file test_*.py of tests/e2e or of one of its directories,
+and declares what it needs (needs.py). It runs in a process of its own, in namespaces of its own (network, mounts, processes) where this machine allows that, so that nothing it starts can outlive it or
 meet another test's. The work folders of failed tests are kept in build/e2e-failed/NAME until that test runs again.
 --prerequisites prints the targets that make has to build for the tests, and runs none.
---subject selects the tests of the set that have WORD in their name or in that of their file.
+--subject selects the tests of the set that have WORD in their name, or in that of their file or directory.
 """
 import contextlib
 import gc
+import glob
 import importlib
 import os
 import shutil
@@ -28,7 +29,7 @@ gc.set_threshold(50000)  # by default, the collector runs hundreds of times whil
 sys.pycache_prefix, sys.dont_write_bytecode = os.path.join(os.path.dirname(os.path.dirname(HERE)), "build/pycache"), False
 
 import lab as laboratory
-from contract import Watcher
+from kit.contract import Watcher
 from lab import Counter, Failure, Lab, Skip
 from needs import SETS, Declaration
 
@@ -37,8 +38,8 @@ PROCESSOR = "\0processor_s="  # the last that a test's process says
 
 
 def tests_of(file: str) -> dict[str, Callable[[Lab], None]]:
-    """The tests of a file test_….py."""
-    module, tests = importlib.import_module(file[:-3]), {}
+    """The tests of a file test_….py, whose path is relative to this directory."""
+    module, tests = importlib.import_module(file[:-3].replace("/", ".")), {}
     for name, value in vars(module).items():
         if name.startswith("test_") and callable(value) and value.__module__ == module.__name__:
             if not value.__doc__:
@@ -49,18 +50,22 @@ def tests_of(file: str) -> dict[str, Callable[[Lab], None]]:
     return tests
 
 
+def file_of(test: Callable[[Lab], None]) -> str:
+    return test.__module__.replace(".", "/") + ".py"
+
+
 def declared(test: Callable[[Lab], None]) -> Declaration:
     return getattr(test, "declared")
 
 
 def find_tests() -> dict[str, Callable[[Lab], None]]:
     """name -> function, in the order of the files."""
-    files = sorted(f for f in os.listdir(HERE) if f.startswith("test_") and f.endswith(".py"))
+    files = sorted(glob.glob("test_*.py", root_dir=HERE) + glob.glob("*/test_*.py", root_dir=HERE), key=os.path.basename)
     tests: dict[str, Callable[[Lab], None]] = {}
     for file in files:
         for name, test in tests_of(file).items():
             if tests.setdefault(name, test) is not test:
-                sys.exit(f"{file}: {tests[name].__module__}.py has a test_{name} too, and only one of them would run")
+                sys.exit(f"{file}: {file_of(tests[name])} has a test_{name} too, and only one of them would run")
     return tests
 
 
@@ -151,7 +156,7 @@ def run_all(tests: dict[str, Callable[[Lab], None]], names: list[str], jobs: int
     import concurrent.futures  # takes a third of the time that a test needs to start, and only this process uses it
     command, seed = isolation(), int(os.environ.get("SEED") or 1)  # each repetition of a test gets the next seed
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-        futures = [pool.submit(run_child, command, tests[n].__module__ + ".py", n, declared(tests[n]).limit + CLOSING_S,
+        futures = [pool.submit(run_child, command, file_of(tests[n]), n, declared(tests[n]).limit + CLOSING_S,
                                seed + names[:i].count(n)) for i, n in enumerate(names)]
         yield from (future.result() for future in concurrent.futures.as_completed(futures))
 

@@ -2,12 +2,12 @@
 """kill -9, full disks, receivers that are away: nothing acknowledged is lost, nothing is invented."""
 import os
 import random
-import subprocess
 import time
 
-from lab import Skip, check, choose_seed, equal, stays, wait_for
+from kit.coordinators import check_alerts_are_not_hidden, fill, leave_free, of, readiness, small_disk
+from lab import check, choose_seed, equal, stays, wait_for
 from needs import needs
-from peers import Receiver, Site, Stream, without_promotions
+from peers import Receiver, Site, Stream
 
 
 def kill_rounds(lab, rounds):
@@ -71,10 +71,6 @@ def no_result_is_missing(coordinator, probes):
         equal((first, count), (1, last), "the first sequence, and as many results as the last one says")
 
 
-def of(receiver, monitor):
-    return [d for d in without_promotions(receiver.messages()) if (d.alert.get("monitor") or {}).get("id") == monitor]
-
-
 def wait_for_instant(seconds):
     """A random instant is the point of the test; nothing is waited for here."""
     time.sleep(seconds)
@@ -120,50 +116,6 @@ def test_receiver_away(lab):
     site.up()
     receiver.wait("the close", 40, type="alert.closed")
     equal([m.type for m in receiver.messages()], ["alert.opened", "alert.closed"], "all messages, each once")
-
-
-def small_disk(lab, megabytes):
-    """A coordinator's state folder on a disk of its own."""
-    if os.environ.get("QUORATE_LAB_NAMESPACES") != "1":
-        raise Skip("needs a mount namespace")
-    folder = lab.file("coordinator")
-    os.makedirs(folder, mode=0o700)
-    subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={megabytes}m,mode=0700", "tmpfs", folder], check=True)
-    lab.closers.append(lambda: subprocess.run(["umount", "-l", folder]))
-    return folder
-
-
-def readiness(coordinator):
-    return coordinator.api.must("GET", "/readyz", key=None)["status"]
-
-
-def check_alerts_are_not_hidden(lab, c, case):
-    """The store lacks the open alert CASE."""
-    for query in ("", "?state=any", "?state=closed"):
-        equal(c.api.call("GET", f"/api/v1/alerts{query}").status, 503, f"GET /alerts{query}")
-    listed = lab.cli(c, "alert", "list")
-    check(listed.returncode == 1 and "--state open" in listed.stderr, f"an error with the remedy: {listed}")
-    check(case in lab.cli(c, "alert", "list", "--state", "open").stdout, "the open alert")
-
-
-def fill(path):
-    with open(path, "ab", buffering=0) as f:
-        try:
-            while True:
-                f.write(b"x" * 4096)
-        except OSError:
-            pass
-
-
-def leave_free(folder, percent):
-    """Makes or cuts a file so that this share of the disk is left."""
-    path = os.path.join(folder, "hog")
-    disk = os.statvfs(folder)
-    size = os.path.getsize(path) if os.path.exists(path) else 0
-    size += (disk.f_bavail - disk.f_blocks * percent // 100) * disk.f_frsize
-    with open(path, "ab") as f:
-        f.truncate(min(size, os.path.getsize(path)))
-        os.posix_fallocate(f.fileno(), 0, size)
 
 
 @needs("netns", "slow", seconds=45)

@@ -3,61 +3,10 @@
 import re
 import time
 
+from kit.coordinators import System, ipc
 from lab import check, equal, stays, wait_for
 from needs import needs
-from peers import Network, Receiver, Relay, Site
-
-
-class System:
-    """A coordinator of its own with three probes, a site and three monitors of it, settled and UP."""
-
-    def __init__(self, lab, name, link_of=None, address="127.0.0.1", **conf):
-        self.lab, self.name = lab, name
-        self.receiver = Receiver(lab, name)
-        self.site = Site(lab, name + "-site", address)
-        self.coordinator = lab.coordinator(name=name, channels=[self.receiver.channel], **conf).start()
-        self.link_of = link_of or (lambda city: None)
-
-    def start(self, prefix_of=lambda city: (), **options):
-        lab, c = self.lab, self.coordinator
-        lab.regions(c)
-        self.probes = []
-        for city, region in (("tokyo", "ap-northeast-1"), ("frankfurt", "eu-central-1"), ("virginia", "us-east-1")):
-            self.probes.append(lab.probe(c, f"{city}-{self.name}", region, link=self.link_of(city), prefix=prefix_of(city)).start())
-        lab.wait_connected(c, *self.probes)
-        host = self.site.where
-        self.monitors = [lab.monitor(c, f"page {i}", "http", self.site.url + str(i), **options) for i in range(2)]
-        self.monitors.append(lab.monitor(c, "port", "tcp", f"{host[0]}:{host[1]}", **options))
-        return self
-
-    def settle(self):
-        for monitor in self.monitors:
-            self.lab.wait_state(self.coordinator, monitor, "up")
-            self.lab.wait_all_votes(self.coordinator, monitor)
-        self.lab.wait_settled(self.coordinator)
-        equal(self.coordinator.alerts(), [], f"{self.name}: alerts before the fault")
-        return self
-
-    def relays(self, site=None):
-        """Two relays to the coordinator's link; what a probe is configured with."""
-        self.wires = [Relay(self.lab, self.coordinator.report_port, site), Relay(self.lab, self.coordinator.orders_port, site)]
-        return {"report": self.wires[0].url, "orders": self.wires[1].url}
-
-    def verdicts_stand(self):
-        for monitor in self.monitors:
-            equal(self.coordinator.state(monitor), "up", f"{self.name}: a monitor's state")
-        equal([a for a in self.coordinator.alerts() if a["kind"] in ("down", "undetermined")], [], f"{self.name}: false alerts")
-
-    def said_once(self, kinds, timeout):
-        """Exactly one alert, of one of KINDS."""
-        wait_for(lambda: self.coordinator.alerts(), f"{self.name}: an alert that says so", timeout)
-        alerts = self.coordinator.alerts()
-        check(len(alerts) == 1 and alerts[0]["kind"] in kinds, f"{self.name}: {[(a['kind'], a.get('probe'), a['severity']) for a in alerts]}")
-        return alerts[0]
-
-
-def ipc(lab, name):
-    return {"link": {"report": f"ipc://{lab.file(name + '.report')}", "orders": f"ipc://{lab.file(name + '.orders')}"}}
+from peers import Network
 
 
 @needs("long", seconds=700, limit=1800)

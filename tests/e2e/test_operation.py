@@ -8,7 +8,7 @@ import stat
 import subprocess
 import time
 
-from bounds import within
+from kit.bounds import within
 from lab import BUILD, WAIT_S, Failure, Skip, check, equal, read, wait_for, write
 from needs import needs
 from peers import Network, Receiver, Site, Stream

@@ -51,7 +51,7 @@ unique_tags() { # no two headers of the programs define the same struct, union o
 # The C files that are unchanged since the newest release. None without its history, or if the checks have changed.
 released_sources() {
     release=$(tail -n 1 tests/released | cut -d' ' -f2)
-    git diff --quiet "$release" -- .clang-tidy tests/analyzer tests/lint/tidy.py 2>/dev/null || return 0
+    git diff --quiet "$release" -- .clang-tidy tests/lint/analyzer tests/lint/tidy.py 2>/dev/null || return 0
     git ls-tree -r --name-only "$release" | grep '\.c$' | grep -vxF "$(git diff --name-only "$release" -- '*.c')"
 }
 # shellcheck disable=SC2046
@@ -104,6 +104,7 @@ step "calls between folders" calls
 step "make without apt; uninstall" env BUILD="$BUILD" sh tests/lint/make_test.sh
 step "shell scripts" shell_scripts
 step "Python" /usr/bin/python3 -m flake8
+step "no test imports a test, and its test" sh -c 'sh tests/lint/imports_test.sh && sh tests/lint/imports.sh'
 step "types of Python" /usr/bin/python3 -m mypy --cache-dir $stamps/mypy
 step "operations that the dashboard uses" python3 tests/lint/web_operations.py
 step "dashboard" sh tests/web/check.sh

@@ -56,7 +56,7 @@ def main() -> int:
     starts = rules(database)
     run = reached(starts, {"check-all"})
     named = run | words(pathlib.Path("tests/systems/packages.sh").read_text())
-    tests = {name for file in pathlib.Path("tests/e2e").glob("test_*.py")
+    tests = {name for file in pathlib.Path("tests/e2e").rglob("test_*.py")
              for name in re.findall(r'^@needs\(.*"by_name".*\ndef test_(\w+)', file.read_text(), re.M)}
     suites = starts[".PHONY"] - NOT_SUITES - {"FORCE"}
     faults = [f"nothing runs `make {name}`: add it to check-all in tests/tests.mk, or to NOT_SUITES in tests/lint/suites.py" for name in suites - run]

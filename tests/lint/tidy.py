@@ -2,7 +2,7 @@
 """usage: tidy.py SOURCE…   runs clang-tidy over the C files that changed since it found nothing in them.
 
 Called by lint.sh, with the compiler's flags in LINT_CFLAGS. LINT_NODES is how far the analyzer looks into each function.
-A stamp below build/lint/ holds the checksum of a clean file, of our headers that it includes, of the models in tests/analyzer/, of the
+A stamp below build/lint/ holds the checksum of a clean file, of our headers that it includes, of the models in tests/lint/analyzer/, of the
 flags, and of the versions of all others' headers.
 """
 import concurrent.futures
@@ -23,7 +23,7 @@ HEADERS = subprocess.run(["dpkg-query", "-W", "*-dev"], capture_output=True, tex
 FILES_AT_ONCE = 8  # for each clang-tidy, whose start costs as much as a small file
 
 # Headers that take the place of those with the same name, and describe their macros and functions to the analyzer.
-MODELS = pathlib.Path("tests/analyzer")
+MODELS = pathlib.Path("tests/lint/analyzer")
 MODEL_FILES = sorted(str(header) for header in MODELS.rglob("*.h"))
 WITH_MODELS = f"--extra-arg-before=-I{MODELS}"
 # The analyzer does not understand the macros of cmocka. The sanitizers check the tests.

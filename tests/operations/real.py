@@ -11,9 +11,9 @@ import sqlite3
 import threading
 import time
 
-from databases import Databases
+from kit.databases import Databases
+from kit.oidc import MockProvider
 from lab import Child, Coordinator, Lab, Probe, read, wait_for, write
-from oidc import MockProvider
 from peers import Network, certificates
 
 from .logs import judge_exit, judge_log

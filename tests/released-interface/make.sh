@@ -1,6 +1,6 @@
 #!/bin/sh
 # At a release: writes down what this version offers and stores, into tests/released-interface/VERSION. The next release is held
-# to it (tests/unit/released_*_test.c, tests/e2e/test_released.py). tests/released has to name the version's commit already.
+# to it (tests/unit/released_*_test.c, tests/e2e/releases/test_released.py). tests/released has to name the version's commit already.
 #
 #   sh tests/released-interface/make.sh VERSION
 #
@@ -8,7 +8,7 @@
 #
 # coordinator.yml, probe.yml, monitors.yml and `commands` there are written by hand, and use everything. Move those of the version
 # before here, with the files that they name, and add what is new: the tests name what is missing. Add new kinds of stored objects
-# and their new fields to FILE or COMMANDS in tests/e2e/test_released_objects.py.
+# and their new fields to FILE or COMMANDS in tests/e2e/releases/test_released_objects.py.
 set -eu
 cd "$(dirname "$0")/../.."
 [ $# = 1 ] || { echo "usage: $0 VERSION" >&2; exit 2; }

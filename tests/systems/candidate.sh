@@ -1,6 +1,6 @@
 #!/bin/sh
 # usage: candidate.sh     (by `make candidate`) runs a real `make release` without a key, in a tagged copy of this tree. The result is
-# build/candidate/build/release, and its URLs are those that tests/e2e/test_candidate.py serves. Unreleased changes get the next minor version.
+# build/candidate/build/release, and its URLs are those that tests/e2e/deployment/test_candidate.py serves. Unreleased changes get the next minor version.
 set -eu
 cd "$(dirname "$0")/../.."
 copy=build/candidate

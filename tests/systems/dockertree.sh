@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds a Debian 13 with Docker, Compose and a user-mode Linux kernel under build/docker/tree, and its disk image. tests/e2e/docker_host.py
+# Builds a Debian 13 with Docker, Compose and a user-mode Linux kernel under build/docker/tree, and its disk image. tests/e2e/kit/docker_host.py
 # boots it, so the tests get a real container engine on a machine that has none. The guest has no systemd. A second run does nothing.
 #
 # Needs root, mmdebstrap, mke2fs and apt's sources. 1.5 GB.

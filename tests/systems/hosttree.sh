@@ -1,7 +1,7 @@
 #!/bin/sh
 # usage: hosttree.sh [SUITE PACKAGE,…]
 # Builds the file tree of a bare Debian 12 host under build/hosts/tree, as a fresh cloud image is: systemd, sshd, python3,
-# a user `admin` who may sudo; no way out and no package repository. tests/e2e/hosts.py boots it. A second run does nothing.
+# a user `admin` who may sudo; no way out and no package repository. tests/e2e/kit/hosts.py boots it. A second run does nothing.
 #
 # tzdata is there because Debian calls it required: every installed host has it, and apt never removes it as left over.
 #

@@ -120,12 +120,12 @@ users_and_folders() {
 programs=$dir/programs
 mkdir "$programs"
 sysroot=$PWD/build/deb/sysroot-$arch
-[ "$arch" != "$native" ] || discovery="/usr/bin/python3 $PWD/tests/e2e/confine.py $root/lib/systemd/system/quorate-discover.service"
+[ "$arch" != "$native" ] || discovery="/usr/bin/python3 $PWD/tests/e2e/kit/confine.py $root/lib/systemd/system/quorate-discover.service"
 for name in $names; do
     unit=$root/lib/systemd/system/$name.service
     run=
     [ "$arch" = "$native" ] || run="qemu-aarch64-static -L $sysroot"
-    [ "$arch" != "$native" ] || [ ! -e "$unit" ] || run="/usr/bin/python3 $PWD/tests/e2e/confine.py $unit"
+    [ "$arch" != "$native" ] || [ ! -e "$unit" ] || run="/usr/bin/python3 $PWD/tests/e2e/kit/confine.py $unit"
     # what people do by hand is outside of the unit
     cat >"$programs/$name" <<EOF
 #!/bin/sh
@@ -160,10 +160,10 @@ configuration() { # as installed, and with every example line taken in
 cage() { # that it would be noticed: what the unit denies kills
     local unit=$root/lib/systemd/system/quorate-probe.service denied
     for denied in 'os.nice(1)' 'socket.socket(socket.AF_PACKET)' 'mmap.mmap(-1, 4096, prot=7)' 'os.chown("/", 0, 0)'; do
-        ! /usr/bin/python3 tests/e2e/confine.py "$unit" /usr/bin/python3 -c "import mmap, os, socket; $denied" 2>/dev/null ||
+        ! /usr/bin/python3 tests/e2e/kit/confine.py "$unit" /usr/bin/python3 -c "import mmap, os, socket; $denied" 2>/dev/null ||
             { echo "$denied was not noticed"; return 1; }
     done
-    /usr/bin/python3 tests/e2e/confine.py "$unit" /usr/bin/python3 -c 'import socket; socket.socket(socket.AF_INET)'
+    /usr/bin/python3 tests/e2e/kit/confine.py "$unit" /usr/bin/python3 -c 'import socket; socket.socket(socket.AF_INET)'
 }
 
 exec 3>&1

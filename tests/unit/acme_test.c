@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The ACME client with responses that Pebble does not give, and its schedule. tests/e2e/test_acme.py has the real CA. */
+/* The ACME client with responses that Pebble does not give, and its schedule. tests/e2e/link/test_acme.py has the real CA. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What Alertmanager gets, and that open alerts are sent to it again. tests/e2e/test_alertmanager.py has the real program. */
+/* What Alertmanager gets, and that open alerts are sent to it again. tests/e2e/notifications/test_alertmanager.py has the real program. */
 #include "tests/unit/notify_kit.h"
 
 #include "coordinator/conf.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The probe's side of a browser check, on virtual time. The test plays quorate-browser, because the real one cannot be made
- * to send wrong messages or chosen times. tests/e2e/test_browser_check.py has the real one.
+ * to send wrong messages or chosen times. tests/e2e/checks/test_browser_check.py has the real one.
  */
 #include "tests/unit/check_kit.h"
 #include "tests/unit/virtual_time.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * How checks connect to a name with several addresses, on virtual time. The server and the proxy are mocks;
- * tests/e2e/test_matrix.py has real ones.
+ * tests/e2e/checks/test_matrix.py has real ones.
  *
  * A name spells its addresses, one letter for each: "sra.test" is 127.0.1.1, which is silent, 127.0.2.2, which
  * refuses, and 127.0.0.1, which accepts. "6" is ::1, which is silent too.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The cache of revocation lists over time, and at its limit. tests/e2e/test_revocation.py has the lists that are refused. */
+/* The cache of revocation lists over time, and at its limit. tests/e2e/checks/test_revocation.py has the lists that are refused. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Mails, byte by byte, and what becomes of them when a mail server takes them, refuses them, or is cut off. The server of
- * this test answers as a table says; tests/e2e/test_email.py has a real one.
+ * this test answers as a table says; tests/e2e/notifications/test_email.py has a real one.
  */
 #include "tests/unit/smtp_kit.h"
 #include "tests/unit/bound.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Checks of every address of a name: the options, the choice of addresses, the merged vote, and the
- * engine's limits. tests/e2e/test_every_address.py has the real servers. */
+ * engine's limits. tests/e2e/checks/test_every_address.py has the real servers. */
 #include "tests/unit/check_kit.h"
 
 #include "probe/engine/address_merge.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What Zabbix's triggers, macros and dependencies become. tests/e2e/zabbix_hosts.py compares the
+/* What Zabbix's triggers, macros and dependencies become. tests/e2e/kit/zabbix_hosts.py compares the
  * common ones with a running Zabbix. */
 #include "tests/unit/import_kit.h"
 

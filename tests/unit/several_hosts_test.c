@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Monitors of several hosts: the options, the monitor of each host, the seats and the probe's
- * guards. every_address_test.c has the merged vote, and tests/e2e/test_several_hosts.py the real
+ * guards. every_address_test.c has the merged vote, and tests/e2e/checks/test_several_hosts.py the real
  * servers. */
 #include "tests/unit/check_kit.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Signatures and answers for Twilio. The chain of calls is tested with real requests in tests/e2e/test_phone.py. */
+/* Signatures and answers for Twilio. The chain of calls is tested with real requests in tests/e2e/notifications/test_phone.py. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>

@@ -4,16 +4,16 @@
 set -eu
 cd "$(dirname "$0")/../.."
 rm -rf build/web/src && cp -r coordinator/web/. build/web/ && cp tests/web/*.mjs build/web/
-cp tests/oidc/provider.js build/web/oidc_provider.js
-rm -rf build/web/applications && mkdir build/web/applications && cp tests/applications/*.js tests/applications/*.jsx build/web/applications/
+cp tests/e2e/npm/oidc/provider.js build/web/oidc_provider.js
+rm -rf build/web/applications && mkdir build/web/applications && cp tests/e2e/npm/applications/*.js tests/e2e/npm/applications/*.jsx build/web/applications/
 rm -rf build/web/status_page && cp -r coordinator/statuspages/assets build/web/status_page
 cd build/web
 if [ "${1:-}" = --write ]; then
     node_modules/.bin/biome format --write --colors=off .
     cp -r src build.mjs bundle.mjs dev.mjs words.mjs ../../coordinator/web/
     cp catalogues.mjs headlines.mjs options.mjs rules.mjs ../../tests/web/
-    cp oidc_provider.js ../../tests/oidc/provider.js
-    cp applications/* ../../tests/applications/
+    cp oidc_provider.js ../../tests/e2e/npm/oidc/provider.js
+    cp applications/* ../../tests/e2e/npm/applications/
     cp status_page/* ../../coordinator/statuspages/assets/
     exit
 fi

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+"""The dashboard in Chromium, and logins."""

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+"""Monitors from other systems: import and service discovery."""

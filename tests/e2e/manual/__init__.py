@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+"""The commands and files in the manual, run as they are written."""

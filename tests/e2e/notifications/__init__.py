@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+"""Channels, routes, people, and the messages that they get."""

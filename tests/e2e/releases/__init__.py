@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+"""The data and the programs of earlier releases."""

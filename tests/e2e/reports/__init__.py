@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+"""History, reports, SLOs and status pages."""
