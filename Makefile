@@ -13,7 +13,7 @@
 ## make install         into DESTDIR, under PREFIX; make uninstall removes the same files
 ## make clean           remove build/
 ##
-## tests/README.md lists the other targets: suites, simulations, benchmarks, images and releases.
+## tests/targets.md lists the other targets: suites, simulations, benchmarks, images and releases.
 ## Missing libraries are installed with apt (and sudo) where apt exists, and are listed otherwise. WEB=0 leaves the dashboard out, and
 ## needs no Node.js. SANITIZE=address (with undefined) or thread, and CC=clang-22, have build folders of their own. V=1 shows the commands.
 

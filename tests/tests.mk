@@ -1,4 +1,4 @@
-# The unit tests, the simulations, the suites and the linters. tests/README.md describes the targets.
+# The unit tests, the simulations, the suites and the linters. tests/targets.md describes the targets.
 
 PACKAGES_check := $(PACKAGES_demo) libcmocka-dev python3-jsonschema python3-fastjsonschema python3-yaml curl xz-utils systemd cmark
 PACKAGES_lint  := clang-22 clang-format clang-tidy-22 shellcheck mypy python3-typeshed python3-flake8 python3-icalendar man-db ansible-core ansible-lint \

@@ -1,4 +1,4 @@
-# The benchmarks. tests/README.md describes the targets.
+# The benchmarks. tests/targets.md describes the targets.
 
 PACKAGES_counted := qemu-system-x86
 PACKAGES_small := iproute2 openssl

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Plays the same histories on this tree and on a release, and lists the pages that are lost, later or new. See tests/README.md."""
+"""Plays the same histories on this tree and on a release, and lists the pages that are lost, later or new. See README.md here."""
 import argparse
 import hashlib
 import json

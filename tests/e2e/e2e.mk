@@ -1,4 +1,4 @@
-# The end-to-end tests, and the programs that they need. tests/README.md describes the targets.
+# The end-to-end tests, and the programs that they need. tests/targets.md describes the targets.
 
 PACKAGES_e2e     := $(PACKAGES_check) python3-icalendar procps jq bind9-dnsutils iproute2 iputils-ping fping nftables iptables sqlite3 strace systemd \
 	dnsmasq-base man-db ansible-core python3-junitparser bash-completion zsh fish

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: MIT
-"""Random operations: no sequence of valid requests and ordinary faults may crash the coordinator. See tests/README.md."""
+"""Random operations: no sequence of valid requests and ordinary faults may crash the coordinator. See README.md here."""

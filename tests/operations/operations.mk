@@ -1,4 +1,4 @@
-# Random operations. tests/README.md describes the targets.
+# Random operations. README.md here describes the targets.
 
 .PHONY: operations operations-real operations-threads
 

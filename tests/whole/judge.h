@@ -9,7 +9,7 @@
 #include <jansson.h>
 #include <stdarg.h>
 
-/* tests/README.md states the laws. */
+/* tests/whole/README.md states the laws. */
 enum law {
 	LAW_NONE,
 	LAW_NOTIFIED,

@@ -1,4 +1,4 @@
-# The simulation of the whole coordinator. tests/README.md describes the targets.
+# The simulation of the whole coordinator. README.md here describes the targets.
 
 .PHONY: whole whole-last-mile whole-waking whole-incidents whole-pairs whole-mutants compare
 

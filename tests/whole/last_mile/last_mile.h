@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Histories "with people": what people receive, and who is woken. tests/README.md states the laws. */
+/* Histories "with people": what people receive, and who is woken. tests/whole/README.md states the laws. */
 #ifndef QUORATE_TESTS_LAST_MILE_H
 #define QUORATE_TESTS_LAST_MILE_H
 

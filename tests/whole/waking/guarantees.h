@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Histories "with guarantees": when the failures of an ordinary installation wake people. tests/README.md states the laws and their bounds. */
+/* Histories "with guarantees": when the failures of an ordinary installation wake people. tests/whole/README.md states the laws and their bounds. */
 #ifndef QUORATE_TESTS_WAKING_GUARANTEES_H
 #define QUORATE_TESTS_WAKING_GUARANTEES_H
 
