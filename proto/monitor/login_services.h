@@ -2,8 +2,8 @@
 /*
  * The services that count connections without a login against the client's address, by themselves
  * or through fail2ban. The probe chooses by this table how a plain port check ends, and the
- * coordinator warns of checks that have no harmless ending. tests/e2e/checks/test_goodbye.py tries each
- * service with a real server.
+ * coordinator warns of checks that have no harmless ending. tests/e2e/checks/test_goodbye.py
+ * tries each service with a real server.
  */
 #ifndef QUORATE_PROTO_LOGIN_SERVICES_H
 #define QUORATE_PROTO_LOGIN_SERVICES_H

@@ -46,7 +46,7 @@ bench-years-history: all | build/deps/small build/deps/peers-basic
 bench-years: bench-years-history
 	$(Q)BUILD=$(BUILD) $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/years.py
 bench-interfaces: all | build/deps/small build/deps/e2e build/deps/peers-basic
-	$(Q)BUILD=$(BUILD) MONITORS='$(MONITORS)' unshare $(if $(filter 0,$(shell id -u)),,--map-root-user) --net $(PYTHON) tests/bench/interfaces.py
+	$(Q)BUILD=$(BUILD) MONITORS='$(MONITORS)' unshare $(if $(filter 0,$(shell id -u)),,--map-root-user) --net $(PYTHON) tests/bench/everyday.py
 bench-changes: all $(BUILD)/tests/bench/played_probes
 	$(Q)BUILD=$(BUILD) $(PYTHON) tests/bench/changes.py
 bench-dashboard: all $(addprefix $(BUILD)/tests/bench/,played_probes turns.so) | build/deps/browser

@@ -40,7 +40,7 @@ def test_import(lab: Lab) -> None:
 
     run_script(lab, coordinator, "sh secrets.sh")
     check("2 created" in run_script(lab, coordinator, "quorate apply -f monitors.yml"), "the monitors are registered")
-    commands = after(report, "After 'quorate apply', run_script:")
+    commands = after(report, "After 'quorate apply', run:")
     equal(commands.count("quorate maintenance add"), 2, f"commands about maintenance in {report}")
     run_script(lab, coordinator, commands)
     equal(len(coordinator.api.items("/api/v1/maintenances")), 2, "maintenances")
@@ -58,5 +58,5 @@ def test_import(lab: Lab) -> None:
     theirs = read(lab.file("acme.txt"))
     run_script(lab, coordinator, after(theirs, "Before 'quorate apply', run_script:").replace("quorate secret", "echo a value | quorate secret"))
     check("2 created" in run_script(lab, coordinator, "quorate apply -f acme.yml"), "the same monitors for a customer")
-    run_script(lab, coordinator, after(theirs, "After 'quorate apply', run_script:"))
+    run_script(lab, coordinator, after(theirs, "After 'quorate apply', run:"))
     equal([m.get("organization") for m in coordinator.api.items("/api/v1/maintenances")].count("acme"), 2, "the customer's maintenances")
