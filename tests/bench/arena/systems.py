@@ -62,6 +62,7 @@ class Quorate(System):
         door = f"{self.home.address}:7443"
         conf = write(self.folder / "coordinator.yml", {
             "state_dir": str(self.state), "door": {"listen": door, "addresses": [door]},
+            "wake_after": "2m",  # the default, but not in 0.10.0
             "channels": [{"name": "chat", "slack": f"{RECEIVER_URL}/{name}/chat"},
                          {"name": "pager", "pagerduty": PAGER_KEY, "events_url": f"{RECEIVER_URL}/{name}/pager"}]})
         conf.chmod(0o600)

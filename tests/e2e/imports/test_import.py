@@ -56,7 +56,7 @@ def test_import(lab: Lab) -> None:
     customers = run_script(lab, coordinator, "quorate import mackerel monitors.json downtimes.json --org acme -o json 2>acme.txt")
     write(lab.file("acme.yml"), customers)
     theirs = read(lab.file("acme.txt"))
-    run_script(lab, coordinator, after(theirs, "Before 'quorate apply', run_script:").replace("quorate secret", "echo a value | quorate secret"))
+    run_script(lab, coordinator, after(theirs, "Before 'quorate apply', run:").replace("quorate secret", "echo a value | quorate secret"))
     check("2 created" in run_script(lab, coordinator, "quorate apply -f acme.yml"), "the same monitors for a customer")
     run_script(lab, coordinator, after(theirs, "After 'quorate apply', run:"))
     equal([m.get("organization") for m in coordinator.api.items("/api/v1/maintenances")].count("acme"), 2, "the customer's maintenances")

@@ -89,7 +89,7 @@ def test_import_kuma(lab: Lab) -> None:
     mock = Mock(lab)
     c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [mock.port]}).start()
     write_database(lab.file("kuma.db"), mock.url)
-    # Saving a channel resolves its host, so those that have only their provider's are validated by a dry run_script, and then left out.
+    # Saving a channel resolves its host, so those that have only their provider's are validated by a dry run, and then left out.
     run_script(lab, c, "quorate import uptime-kuma kuma.db --all -o json --report report.txt --secrets secrets.sh >kuma.json")
     report, file = read(lab.file("report.txt")), json.loads(read(lab.file("kuma.json")))
     check("hidden" not in report + json.dumps(file), f"a credential is in {report} or {file}")
