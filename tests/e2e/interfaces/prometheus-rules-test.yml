@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Unit tests of the alert rules, for `promtool test rules`. Each alert has a moment at which it is open, and one at which it is
 # not. tests/e2e/interfaces/test_monitoring.py runs them, and compares the series here with those of a real coordinator.
-rule_files: [../../packaging/monitoring/prometheus-rules.yml]
+rule_files: [../../../packaging/monitoring/prometheus-rules.yml]
 evaluation_interval: 1m
 tests:
   - name: The coordinator stops answering, and nothing else is reported of it.
