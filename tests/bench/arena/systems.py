@@ -64,7 +64,8 @@ class Quorate(System):
             "state_dir": str(self.state), "door": {"listen": door, "addresses": [door]},
             "wake_after": "2m",  # the default, but not in 0.10.0
             "channels": [{"name": "chat", "slack": f"{RECEIVER_URL}/{name}/chat"},
-                         {"name": "pager", "pagerduty": PAGER_KEY, "events_url": f"{RECEIVER_URL}/{name}/pager"}]})
+                         {"name": "pager", "pagerduty": PAGER_KEY, "events_url": f"{RECEIVER_URL}/{name}/pager",
+                          "incidents": "per_alert"}]})  # as in Prometheus's routing
         conf.chmod(0o600)
         self.spawn("centre", self.home, self.bin / "quorate-coordinator", "-c", conf)
         wait_for(lambda: (self.state / "api.sock").exists() and (self.state / "admin.key").exists(), name + " does not start")
