@@ -196,7 +196,7 @@ def main():
     tests = find_tests()
     if argv == ["list"]:
         for name, test in {} if only_prerequisites else tests.items():
-            print(f"  {name:32}{','.join(declared(test).sets()) or '-':16}{test.__doc__.splitlines()[0]}")
+            print(f"  {name:31} {','.join(declared(test).sets()) or '-':15} {test.__doc__.splitlines()[0]}")
         return 0
     unknown = [n for n in argv if n not in tests]
     if unknown:
