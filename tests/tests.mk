@@ -17,7 +17,7 @@ SIMULATORS  := $(addprefix $(BUILD)/tests/,fleet lease planner)
 SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/operations/*/*.[ch] tests/lint/analyzer/*.h tests/lint/analyzer/*/*/*.h)
 
 .PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-histories check-slow check-libraries check-all \
-	check-chroot check-source-stage ci-deps test-programs unit unit-light unit-namespaces sim scenarios models fleet year leases planner fuzz fuzz-run fuzz-replay coverage lint format pages
+	check-chroot check-source-stage ci-deps test-programs unit unit-light unit-namespaces sim scenarios models fleet year leases planner planner-laws fuzz fuzz-run fuzz-replay coverage lint format pages
 
 deps: build/deps/build build/deps/check
 # Everything that the jobs of .ci/run download. apt does one thing at a time.
@@ -52,6 +52,8 @@ $(BUILD)/tests/unit/outage_clock_test: $(call obj,tests/outages/routing.c)
 $(SIMULATORS): $(BUILD)/tests/%: $$(call obj,$$(wildcard tests/$$*/*.c)) $(STATIC)
 	$(call link,$(filter $(BUILD)/obj/tests/%,$^) $(USE_STATIC))
 $(BUILD)/tests/fleet: $(call obj,tests/outages/routing.c)
+$(BUILD)/tests/planner-laws: $(call obj,$(wildcard tests/planner/*.c)) | $(SHARED)
+	$(call link,$^ $(USE_SHARED))
 # All mutants of the planner are in one file. Their mistakes leave code unused, hence -w.
 $(BUILD)/tests/planner: $(BUILD)/obj/tests/planner/mutants.o
 PLANNER_SRC := coordinator/core/planner/planner_pass.h $(wildcard coordinator/core/planner/planner*.c)
@@ -86,9 +88,12 @@ unit-light: $(filter-out $(addprefix %/,$(shell grep '^[a-z]' tests/runner/heavy
 unit-namespaces: $(call needing,namespaces) | $(SHARED) build/deps/peers-basic build/deps/e2e
 	$(Q)bash tests/runner/run.sh $^
 LIMIT := timeout --kill-after=10 600
-# All scenarios take minutes, so the small size has ten of them.
+# All scenarios take minutes. The small size has the basic ones, those of defaults, and those that reach the most branches that no unit test does.
 check-parts: export SCENARIOS := $(if $(SMALL),outage five_regions lying_up all_lost restart_open_alert parent_holds_child \
-	maintenance_other_kinds opinion_overrules quarantine_canaries threshold_slow)
+	maintenance_other_kinds opinion_overrules quarantine_canaries threshold_slow \
+	pager_default without_route customer_mute job_excused_restart parent_muted_as_new \
+	partial_then_down_one_probe partial_views objective_title objective_after_page proof_intranet offline_hides_nothing weekdays_abbreviated \
+	pager_gets_new_address customer_ack_cause unjudged_customer check_now_refresh episode_of_server outage_across_restarts)
 # In a suite, a simulation prints its statistics only if it fails.
 brief = $(if $(IN_SUITE),bash tests/runner/brief.sh $(1))
 sim: scenarios $(if $(T),,models)
@@ -100,6 +105,8 @@ models: $(SIMULATORS)
 	$(Q)$(call brief,planner) $(LIMIT) $(BUILD)/tests/planner
 planner: $(BUILD)/tests/planner
 	$(Q)$< $(MUTANT)
+planner-laws: $(BUILD)/tests/planner-laws | $(SHARED)
+	$(Q)$(call brief,$@) $(LIMIT) $<
 fuzz-replay: $(FUZZ) | $(SHARED)
 	$(Q)passed=0 failed=0; for t in $^; do \
 		if bash tests/runner/brief.sh $${t##*/} $(LIMIT) $$t tests/fuzz/corpus/$${t##*/fuzz_}; then passed=$$((passed + 1)); else failed=$$((failed + 1)); fi; \
@@ -122,7 +129,7 @@ suite = $(Q)bash tests/runner/summary.sh $@ $(MAKE) SANITIZE=address $(1)
 # use one processor start first, so that both are busy until the end.
 beside_e2e = $(Q)$(MAKE) e2e SET=$(1) & e2e=$$!; $(MAKE) --keep-going $(2); failed=$$?; wait $$e2e && exit $$failed
 check-parts: all | build/deps/check build/deps/peers-basic
-	+$(call beside_e2e,check,$(if $(SMALL),scenarios whole-waking unit-light,operations whole whole-last-mile whole-waking whole-incidents sim fuzz-replay unit))
+	+$(call beside_e2e,check,$(if $(SMALL),planner-laws scenarios unit-light,operations whole whole-last-mile whole-waking whole-incidents sim fuzz-replay unit))
 check-e2e:
 	+$(call suite,check-e2e-parts)
 check-e2e-parts:

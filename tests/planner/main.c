@@ -226,6 +226,11 @@ int main(int argc, char **argv)
 	uint64_t seed = rng_seed(0, argv);
 	const struct mutant *m = mutants;
 
+	if (!m) {
+		bool hold = laws_hold(seed);
+		printf("%d passed, %d failed\n", hold, !hold);
+		return !hold;
+	}
 	if (argc > 1) {
 		while (m->name && strcmp(m->name, argv[1]) != 0)
 			m++;

@@ -10,6 +10,7 @@ struct mutant {
 	int law;          /* that it breaks */
 	planner_fn *planner;
 };
-extern const struct mutant mutants[];
+/* NULL in planner-laws, which is built without them because they take long to compile. */
+[[gnu::weak]] extern const struct mutant mutants[];
 
 #endif

@@ -40,7 +40,7 @@ def test_job_reports(lab: Lab) -> None:
     check("heartbeat.failed" in str(c.api.must("GET", f"{V1}/monitors/backup/history?step=1m")), "the history")
 
 
-@needs(check=True, seconds=10)
+@needs(seconds=10)
 def test_job_report_forms(lab: Lab) -> None:
     """Reports as scripts for Healthchecks and Uptime Kuma send them mean the same here, and a link preview is no report."""
     c = start(lab)

@@ -174,7 +174,7 @@ def test_oidc_rights(lab: Lab) -> None:
     refused(mock.log_in(c, "eve"), 403, "has expired")
 
 
-@needs(check=True, seconds=3)
+@needs(seconds=3)
 def test_oidc_unknown_is_not_no(lab: Lab) -> None:
     """Letter case does not hide a person's key, unknown groups end no session, and refused credentials stay in the status."""
     mock, c = start(lab, user_claim="preferred_username")
@@ -207,7 +207,7 @@ def test_oidc_unknown_is_not_no(lab: Lab) -> None:
         equal((role(c, log_in("fred")), c.status()["single_sign_on"]["problem"]), ("viewer", None), "after a successful login")
 
 
-@needs(check=True, seconds=5)
+@needs(seconds=5)
 def test_oidc_invalid_logins(lab: Lab) -> None:
     """Wrong tokens, cookies and parameters begin no session, and the response says what was wrong."""
     mock, c = start(lab)
@@ -243,7 +243,7 @@ def test_oidc_invalid_logins(lab: Lab) -> None:
     check(mock.requests.count("/keys") <= fetched + 1, "unknown keys cause one request a minute")
 
 
-@needs(check=True, seconds=5)
+@needs(seconds=5)
 def test_oidc_provider_faults(lab: Lab) -> None:
     """A reload turns OpenID Connect on and off. Faults of the provider are in the status, and logins work again when they are over."""
     mock, c = MockProvider(lab), lab.coordinator().start()

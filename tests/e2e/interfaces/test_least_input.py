@@ -134,7 +134,7 @@ def compare(reference: Coordinator, c: Coordinator, rows: list[Row]) -> None:
     equal(differences, {}, f"what {c.name} stores differently")
 
 
-@needs()
+@needs(check=True)
 def test_least_input(lab: Lab) -> None:
     """The command line and a file."""
     reference, commands, file = by_api(lab), installation(lab, "commands"), installation(lab, "file")

@@ -42,7 +42,7 @@ def covered(selector: dict[str, Any]) -> str:
     return " ".join(name.split("/")[1] for name in selector["covered"])
 
 
-@needs()
+@needs(check=True)
 def test_selector_defaults(lab: Lab) -> None:
     """A maintenance, mute or exclusion selects the same monitors by the API, a file and the command line."""
     c = provider(lab)

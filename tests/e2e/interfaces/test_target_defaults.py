@@ -104,7 +104,7 @@ def revisions(c: Coordinator) -> dict[str, int]:
     return {m["name"]: m["revision"] for m in c.api.items(MONITORS)}
 
 
-@needs()
+@needs(check=True)
 def test_target_defaults(lab: Lab) -> None:
     """A new monitor gets the default unless its organization has another, and an edit of the target derives it again."""
     c = lab.coordinator().start()
