@@ -150,6 +150,34 @@ def test_list_file_in_dashboard(lab: Lab) -> None:
     equal([m[0] for m in stored(c)], ["髙橋の予約表①"], "the names")
 
 
+@needs("browser", seconds=10)
+def test_list_with_keys(lab: Lab) -> None:
+    """Rows that differ only in a key get one monitor each, in any order and over several lists, by both ways."""
+    c, browser = start(lab)
+
+    def by_command(rows: str) -> None:
+        lab.cli(c, "monitor", "add", "--no-wait", "--list", "-", input=rows)
+
+    def by_dashboard(rows: str) -> None:
+        visit(browser, "/new")
+        fill(browser, "A URL or host, or rows of a spreadsheet", rows)
+        browser.type("#what", ENTER)
+        browser.wait_text(".rows", "skipped")
+        press(browser, "Create 2 monitors")
+        browser.wait_run("the overview", "return location.pathname === '/'")
+
+    for add in (by_command, by_dashboard):
+        name = f"127.0.0.1:9/{add.__name__}"
+        url = f"http://{name}?key="
+        lab.monitor(c, f"{name}?key=old", "http", url + "old")  # as the previous release named a row
+        for keys in (["shoes", "old", "bags"], ["hats", "bags", "shoes", "belts"]):
+            add("".join(f"{url}{key}\n" for key in keys))
+        equal({m["name"]: m["target"] for m in c.api.items(f"{V1}/monitors") if name in m["name"]},
+              {name: url + "shoes", **{f"{name}?key={key}": url + key for key in ("old", "bags", "hats", "belts")}}, f"the monitors {add.__name__}")
+    rows = c.api.must("POST", f"{V1}/lists/parse", {"text": "http://a.test/x?key=1\nhttp://a.test/x\n"})["items"]
+    equal([row["monitor"]["name"] for row in rows], ["a.test/x?key=1", "a.test/x"], "the names beside a row without the key")
+
+
 @needs(check=True)
 def test_list_exceeds_quota(lab: Lab) -> None:
     """Rows or URLs that together exceed a quota create nothing. A name that exists does not count twice."""

@@ -37,9 +37,6 @@ def test_url_keys_are_redacted(lab: Lab) -> None:
     for i, words in enumerate(([f"{site.url}a?x=1&token={keys[0]}"], ["--http", f"{site.url}b?token={keys[0]}&x=1"])):
         made = json.loads(lab.cli(c, "-o", "json", "monitor", "add", *words).stdout)
         equal(made["name"], f"{site.url}{'ab'[i]}?x=1", "the default name")
-    lab.monitor(c, "a.test/?key=old", "http", "http://a.test/?key=old")  # as the previous release named such a row
-    lab.cli(c, "-o", "json", "monitor", "add", "--list", "-", input="http://a.test/?key=old\nhttp://b.test/?key=1\nhttp://b.test/?key=2\n")
-    equal(sorted(m["name"] for m in c.api.items(MONITORS) if ".test" in m["name"]), ["a.test/?key=old", "b.test", "b.test (2)"], "the rows of a list")
 
 
 @needs("netns", "released")

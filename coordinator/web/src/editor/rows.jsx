@@ -15,6 +15,7 @@ import { Badge } from '../ui/badge.jsx';
 import { Button } from '../ui/button.jsx';
 import { Callout } from '../ui/callout.jsx';
 import { Panel } from '../ui/panel.jsx';
+import { monitorsOf } from './list.js';
 import { valueAt } from './options.js';
 import { Warnings } from './yaml.jsx';
 /** @import { Refused } from '../api.js' */
@@ -63,7 +64,8 @@ export function List({ list }) {
   const [organization, choose] = useState(/** @type {string | undefined} */ (undefined)),
     [error, fail] = useState(/** @type {Refused | null} */ (null));
   async function dryRun() {
-    const monitors = found.map((monitor) => /** @type {Input<'monitor'>} */ ({ ...monitor, organization }));
+    const named = await monitorsOf(list, organization ?? ownOrganization.value),
+      monitors = named.map((monitor) => /** @type {Input<'monitor'>} */ ({ ...monitor, organization }));
     return { monitors, items: (await send('POST', '/apply', { monitors, dry_run: true })).items };
   }
   const { value: plan, refused } = useAnswer(dryRun, [organization]);
