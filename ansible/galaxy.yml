@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 namespace: quorate
 name: quorate
-version: 0.10.0+0.dev
+version: 0.11.0
 readme: README.md
 authors:
   - the quorate authors
