@@ -23,6 +23,8 @@
         wait: 0
         fail: false
       register: quorate_upgrade_before
+      # Before a rollback, the coordinator may have failed, or have been stopped for 'quorate-coordinator rollback'.
+      failed_when: quorate_upgrade_before is failed and not quorate_packages_allow_downgrade | default(false) | bool
 
     # The last one mostly stands by. So the one that works hands over once.
     - name: Upgrade one coordinator after the other

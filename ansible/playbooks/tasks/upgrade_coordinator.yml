@@ -6,5 +6,5 @@
 
 - name: Wait until every monitor has its votes
   quorate.quorate.quorum:
-    excuse: "{{ quorate_upgrade_before.short }}"
+    excuse: "{{ quorate_upgrade_before.short | default([]) }}"
     wait: "{{ quorate_upgrade_patience | default(180) }}"

@@ -29,9 +29,18 @@ def upgrade(fleet: Fleet) -> None:
     fleet.check_versions("+1")
 
 
+def roll_back(fleet: Fleet, released: Released) -> None:
+    """The coordinator is stopped, as the first step of a rollback leaves it."""
+    fleet.coordinator.sh("systemctl stop quorate-coordinator")
+    fleet.write_packages(os.path.join(released.folder, "packages"))
+    recap = fleet.play("upgrade", "-e", "quorate_packages_allow_downgrade=true", log="rollback")
+    equal((recap.code, recap.sum("failed"), recap.sum("unreachable")), (0, 0, 0), recap.text[-3000:])
+    equal(fleet.connect().states(), {"shop": "up", "no telnet": "up", "way out": "paused"}, "states after the rollback")
+
+
 @needs("netns", "root", "peers", "released", "hosts", "by_name", limit=7200)
 def test_ansible_released(lab: Lab) -> None:
-    """A fleet of the previous release is upgraded during an outage: its alert goes on, and ends with the outage. What was set stays set."""
+    """A fleet of the previous release is upgraded during an outage: its alert goes on, and ends with the outage. What was set stays set, also in a rollback."""
     released = Released()
     fleet = Fleet(lab)
     deploy(fleet, released)
@@ -44,3 +53,4 @@ def test_ansible_released(lab: Lab) -> None:
     fleet.receiver.wait("its end", timeout=60, type="alert.closed", kind="down")
     equal([(d.type, d.alert["case"]) for d in fleet.receiver.messages()],
           [(t, opened.alert["case"]) for t in ("alert.opened", "alert.closed")], "all messages")
+    roll_back(fleet, released)
