@@ -87,6 +87,7 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 	c->closed = closes ? c->closed | BIT(m->to) : c->closed & ~BIT(m->to);
 	if (closes)
 		c->closed_s = j->now_s;
+	c->has_paged |= m->loud;
 	if (m->loud || closes)
 		c->awaits_page &= ~BIT(m->to);
 	else if (m->to == TO_BOSS)
@@ -119,6 +120,10 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 			BIT(strstr(m->reason, "certificate") ? KIND_CERTIFICATE : KIND_VALUE);
 	if (m->event <= EVENT_UPDATE)
 		c->duty.woken_s[m->to] = j->now_s;
+	/* A critical failure rate is bad news of the monitor too. */
+	if (m->kind == KIND_FAILURES && m->severity == LEVEL_CRITICAL && !closes &&
+		m->subject != -1)
+		j->of[m->subject].relieved[m->to] = false;
 	if (m->subject == -1 || m->subject >= MONITORS ||
 		(c->kind != KIND_DOWN && c->kind != KIND_FLAPPING && !m->good_news))
 		return;
@@ -195,8 +200,8 @@ static void follow_taken(struct judge *j, struct case_file *c)
 	if (cause->shown == LEVEL_NONE)
 		c->taken = NO;
 	/* The closing of a job's alert lasts only until its next run, whose alert escalates from the first step. */
-	if (k && c->dismissed && !c->restored && c->kind == KIND_DOWN && c->taken != NO &&
-		world_is(&j->world, c->subject, WITH_JOB)) {
+	if (k && c->dismissed && c->taken_s > j->restored_s && c->kind == KIND_DOWN &&
+		c->taken != NO && world_is(&j->world, c->subject, WITH_JOB)) {
 		c->taken = j->now_s - c->taken_s > DETECT_S ? NO : MAYBE;
 		if (strcmp(k->taken_case, c->id) == 0 && k->taken != NO) {
 			struct duty *d = &j->duty[c->subject];
@@ -238,7 +243,9 @@ static void step_case(struct judge *j, struct case_file *c)
 		.reminds = monitor && j->world.set.option[OPTION_REMIND],
 		.delay_s = c->kind == KIND_REGIONAL ? REGIONAL_DELAY_S : 0};
 
-	if (c->kind == KIND_UNDETERMINED) /* for people, a critical one is an outage too */
+	/* For people, a critical one is an outage too, and so is a partial outage. */
+	if (c->kind == KIND_UNDETERMINED ||
+		(c->kind == KIND_FAILURES && !j->world.set.option[OPTION_FAILURES]))
 		s.due_as.down = cause->shown >= LEVEL_CRITICAL ? MAYBE : NO;
 	/* The update that makes it critical already has the routes of that severity. */
 	if (selectors.critical == NO && cause->most == LEVEL_CRITICAL)
@@ -290,6 +297,9 @@ static void step_outage(struct judge *j, int monitor)
 									: MAYBE,
 			.owed = k->alerted && k->maybe_handled_s < j->now_s,
 			.reminds = j->world.set.option[OPTION_REMIND]});
+	/* Without a quorum, nobody is paged while a remaining seat reaches the target. */
+	if (k->blind_s == j->now_s && k->checks[j->now_s] & SOME_WORK)
+		j->duty[monitor].owed_for_s[TO_PAGER] = 0;
 }
 
 void cases_step(struct judge *j)

@@ -205,17 +205,29 @@ static struct sight see_failures(struct judge *j, int monitor, enum kind kind)
 
 	for (int p = 0; p < PROBES; p++)
 		liars += w->probe[p] == PROBE_LIES;
-	/* Without an honest quorum, brief outages are never confirmed, and look like failures of some requests. */
-	bool is_unconfirmed = (j->of[monitor].blind_s == j->now_s || liars >= QUORUM) &&
+	/* Without an honest quorum, or before the first votes of a new installation have settled, brief
+	 * outages are never confirmed, and look like failures of some requests. */
+	bool is_new = w->started_s == 0 && !judge_is_settled(j);
+	bool is_unconfirmed = (j->of[monitor].blind_s == j->now_s || liars >= QUORUM || is_new) &&
 			      may_have_failed(j, monitor, j->now_s);
 	if ((w->site[monitor] >= SITE_FLAKY || is_unconfirmed) && !is_job &&
 		!world_is(w, monitor, WITH_PING))
 		*flaky_s = j->now_s;
+	/* After a start, an open alert needs new checks to close: a window, or ten of each probe. */
+	const struct case_file *open = judge_open_alert(j, monitor, kind, TO_LOG);
+	bool resumes =
+		open && open->opened_s < w->started_s && j->now_s - w->started_s <= SHARE_S / 2;
 	/* Without the option only a site that fails some requests with a status has such an alert. */
-	if (!w->set.option[OPTION_FAILURES])
+	if (!w->set.option[OPTION_FAILURES]) {
+		/* These sites fail only scheduled checks. A rate limit stops the samples that would
+		 * lower their share below that of a partial outage. */
+		bool may_be_partial = j->of[monitor].limited_s != NEVER;
 		return plain(sure && *flaky_s == j->now_s && w->site[monitor] == SITE_SHAKY,
-			*flaky_s >= j->now_s - SHARE_S, gone, LEVEL_WARNING);
-	return plain(sure, !is_job && may_have_failed(j, monitor, j->now_s - FAILURES_WINDOW_S),
+			*flaky_s >= j->now_s - SHARE_S || resumes, gone,
+			may_be_partial ? LEVEL_CRITICAL : LEVEL_WARNING);
+	}
+	return plain(sure,
+		resumes || (!is_job && may_have_failed(j, monitor, j->now_s - FAILURES_WINDOW_S)),
 		gone, LEVEL_CRITICAL);
 }
 

@@ -29,11 +29,13 @@ static void act_on_alert(struct judge *j, const struct action *a, const json_t *
 	int kind = world_find(kind_names, value_text(alert, "kind", ""));
 	bool critical = strcmp(value_text(alert, "severity", ""), "critical") == 0;
 
-	if (a->object >= MONITORS || (kind != KIND_DOWN && kind != KIND_FLAPPING))
+	/* A critical alert about too few votes carries the outage, and continues as its down alert. */
+	if (a->object >= MONITORS || (kind != KIND_DOWN && kind != KIND_FLAPPING &&
+					     !(kind == KIND_UNDETERMINED && critical)))
 		return;
 	struct knowledge *k = &j->of[a->object];
 	k->flapping_taken |= kind == KIND_FLAPPING;
-	if (kind == KIND_FLAPPING && k->taken != NO)
+	if (kind != KIND_DOWN && k->taken != NO)
 		return;
 	k->taken = a->verb == DO_REOPEN ? MAYBE : kind == KIND_DOWN && critical ? YES : MAYBE;
 	memcpy(k->taken_case, c->id, CASE_SIZE);
@@ -234,6 +236,10 @@ static void follow_alert(struct judge *j, int monitor, const struct knowledge *p
 			     (k->down_for_s > 0 && j->now_s - k->suppressed_s > k->down_for_s &&
 				     k->maybe_up_s > k->suppressed_s));
 	if (k->taken == YES && k->down != YES && !(open && strcmp(open->id, k->taken_case) == 0))
+		k->taken = MAYBE;
+	/* What a person did during a dispute does not cover the unanimous outage. */
+	if (k->taken == YES && k->disputed_s < j->now_s &&
+		k->disputed_s + DETECT_S >= judge_case(j, k->taken_case)->taken_s)
 		k->taken = MAYBE;
 	/* The acknowledgement of a flapping alert lasts beyond one outage. */
 	bool lasts = k->taken_case[0] && taken_closed_s == NEVER &&

@@ -63,6 +63,7 @@ struct case_file {
 	enum kind kind;
 	unsigned open, closed;         /* channels that have its opening, or its closing */
 	unsigned awaits_page;          /* push channels whose last message was quiet */
+	bool has_paged;                /* a push channel has got a loud message */
 	bool exhausted;                /* its error budget was spent when a person handled it */
 	int read_s[CHANNELS];          /* when each has got its last message */
 	enum level severity[CHANNELS]; /* the last one that each has read */

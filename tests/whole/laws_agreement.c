@@ -84,8 +84,13 @@ static void require_messages(struct judge *j, int monitor, const bool *down, con
 		if (value_int(entry, "to", -1) != TO_LOG || message_read(entry, m) == 0 ||
 			m->subject != monitor || m->kind != KIND_DOWN ||
 			m->event != EVENT_OPENING || m->at_s >= j->now_s - SLACK_S ||
-			m->since_s <= j->restored_s ||
-			memchr(j->killed + m->since_s, true, UNWRITTEN_S))
+			m->since_s <= j->restored_s)
+			continue;
+		/* A dispute delays the ledger too, and the time of an excused report is undetermined. */
+		bool disputed = j->of[monitor].checks[m->since_s] & SOME_WORK;
+		if (memchr(j->killed + m->since_s, true,
+			    UNWRITTEN_S + (disputed ? DISPUTE_S : 0)) ||
+			strstr(m->reason, "excused once"))
 			continue;
 		judge_require(j, LAW_AGREED,
 			memchr(down + m->since_s, true, (size_t)(m->at_s - m->since_s) + 2),

@@ -107,8 +107,8 @@ static void require_need(
 		"%s is woken for %s (%s) during a mute, a pause, maintenance or an outage that suspends it",
 		to, name, kind);
 	/* An outage that no route selects goes quietly to the channels for people. */
-	bool is_informed = (m->to == TO_CHAT || m->to == TO_BOSS) && !m->loud &&
-			   j->duty[m->subject].unselected_s >= since_s;
+	bool is_informed =
+		(m->to == TO_CHAT || m->to == TO_BOSS) && !m->loud && d->unselected_s >= since_s;
 	judge_require(j, LAW_UNDISTURBED, d->due_s[m->to] >= since_s || is_informed,
 		"%s is woken for %s (%s), but is off duty, or its step is not due", to, name, kind);
 	/* Reminders of these two kinds do not wait while an improvement is damped. */
@@ -308,7 +308,9 @@ void laws_of_message(struct judge *j, const struct message *m, const struct case
 	if (wakes(m, c))
 		require_need(j, m, c, since_s);
 	/* What a person does with an alert is always sent, and so is the end of what has woken. */
-	bool ends_page = m->to == TO_BOSS && !m->loud && !(c->awaits_page & BIT(TO_BOSS));
+	bool ends_page = m->to == TO_BOSS && !m->loud &&
+			 (!(c->awaits_page & BIT(TO_BOSS)) ||
+				 (c->has_paged && m->severity < c->severity[TO_BOSS]));
 	if ((m->event == EVENT_UPDATE || m->event == EVENT_TRIGGER) && c->touched_s < since_s &&
 		!ends_page)
 		judge_require(j, LAW_UNDISTURBED,

@@ -105,6 +105,19 @@ static void require_threshold(struct judge *j, const struct message *m, int unti
 			until_s);
 }
 
+/* Whether a person has closed an alert during a dispute that ended just before the start in M. */
+static bool follows_closed_dispute(const struct judge *j, const struct message *m)
+{
+	for (const struct case_file *c = j->cases; c < j->cases + j->n_cases; c++)
+		if (c->subject == m->subject && c->kind == KIND_DOWN && c->dismissed &&
+			c->taken_s <= m->since_s &&
+			checks_of(j, m->subject, m->since_s - DETECT_S, m->since_s, false) &
+				SOME_WORK &&
+			checks_of(j, m->subject, c->taken_s, m->since_s, true) & QUORUM_MAY_FAIL)
+			return true;
+	return false;
+}
+
 void laws_of_times(struct judge *j, const struct message *m, const struct case_file *c)
 {
 	const char *to = recipient_names[m->to];
@@ -116,7 +129,7 @@ void laws_of_times(struct judge *j, const struct message *m, const struct case_f
 		judge_require(j, LAW_AGREED, m->since_s == c->since_s,
 			"the start of the alert %s has moved from second %d to %d", c->id,
 			c->since_s, m->since_s);
-	if (m->kind == KIND_DOWN && m->since_s != -1)
+	if (m->kind == KIND_DOWN && m->since_s != -1 && !follows_closed_dispute(j, m))
 		require_start(j, m->subject, m->since_s, to);
 	if (m->kind == KIND_DOWN && m->good_news && m->to > TO_PAGER)
 		judge_require(j, LAW_AGREED, m->until_s != -1,
