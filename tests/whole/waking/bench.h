@@ -67,8 +67,8 @@ enum problem { PROBLEM_OUTAGE, PROBLEM_THRESHOLD, PROBLEMS, PROBLEM_NO_VOTES = P
 /* The page that a guarantee demands. */
 struct debt {
 	int waited_s, bound_s;
-	int seen_s;   /* for how long the checks have shown the outage, in total */
-	int steady_s; /* and without a break */
+	int seen_s;      /* for how long the checks have shown the outage, in total */
+	int steady_s;    /* and without a break */
 	bool has_paused; /* checks have seen a recovery since then */
 };
 

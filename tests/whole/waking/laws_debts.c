@@ -4,7 +4,7 @@
 
 #include <sys/param.h>
 
-#define SHARED_S 900
+#define SHARED_S   900
 #define WAVERING_S 600 /* within which a wavering threshold pages */
 
 static bool is_outage(const struct world *w, const enum finding *findings, enum law law)
@@ -88,7 +88,8 @@ static void demand_page(struct bench *b, const struct concern *c, struct debt *d
 	bool awaits_vote = d->has_paused && !is_outage(w, b->target[c->monitor].voted, law);
 	if (pauses)
 		d->waited_s -= 2;
-	else if (!awaits_vote && bench_is_watching(b) && b->now_s >= b->refused_until_s[c->receiver])
+	else if (!awaits_vote && bench_is_watching(b) &&
+		 b->now_s >= b->refused_until_s[c->receiver])
 		d->waited_s++;
 	if (d->steady_s > CHECKS_S && can_wake(b, c))
 		bench_require(b, c, law_of_debt(b, c, law), d->waited_s <= d->bound_s,

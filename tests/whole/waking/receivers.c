@@ -141,8 +141,8 @@ static int claim_of(const struct bench *b, const struct concern *c, bool is_remi
 	int lasted_s = c->problem == PROBLEM_OUTAGE ? t->unmuted.until_s - t->unmuted.from_s
 						    : t->may_crawl_s;
 
-	return (lasted_s >= bench_wait_s(b)) + (!c->is_woken || c->is_vague || is_reminder) + !c->was_left_out +
-	       !t->is_covered + !bench_is_muted(b, c->monitor);
+	return (lasted_s >= bench_wait_s(b)) + (!c->is_woken || c->is_vague || is_reminder) +
+	       !c->was_left_out + !t->is_covered + !bench_is_muted(b, c->monitor);
 }
 
 static void take_loud_items(struct bench *b, struct concern **items, int n, bool is_reminder)

@@ -85,8 +85,9 @@ static void follow_certainties(
 	/* Split votes lose the quorum too, and damping then discards the improvement. */
 	bool is_damped_anew = t->falls >= 3 && MAX(found.slow, found.running - found.slow) <
 						       world_seats(&b->world, EXTENT_MOST);
-	t->below_critical_s = counted(t->below_critical_s,
-		has_quorum && !is_damped_anew && t->working_s > 0 && found.crawling + real.crawling == 0);
+	t->below_critical_s =
+		counted(t->below_critical_s, has_quorum && !is_damped_anew && t->working_s > 0 &&
+						     found.crawling + real.crawling == 0);
 	if (t->failing_s == CONFIRM_S)
 		t->is_unsteady = t->worked_at_s > t->failed_at_s &&
 				 b->now_s - t->failed_at_s < bench_wait_s(b);
@@ -155,7 +156,8 @@ static void follow_waves(const struct bench *b, struct target *t, struct seats r
 	t->wave_s = turns ? 1 : t->wave_s + 1;
 	t->wavering_s = counted(t->wavering_s,
 		is_regular && (is_critical || t->wavering_s > 0) && real.slow == real.running &&
-			(!is_critical || real.crawling == real.running) && b->quorum_at_s == b->now_s);
+			(!is_critical || real.crawling == real.running) &&
+			b->quorum_at_s == b->now_s);
 }
 
 static void follow_traits(struct bench *b, int monitor, struct seats found)
