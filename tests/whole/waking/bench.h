@@ -82,6 +82,7 @@ struct concern {
 	bool was_told, is_overdue; /* the end of the last failure has come, or should have */
 	int alarmed_at_s;          /* by a wake-up for this monitor or its server */
 	bool was_left_out;         /* of a wake-up for its server, during the present failure */
+	bool was_included;         /* in a loud digest, before it had failed for the wait */
 	bool is_resolved_by_hand;
 	int no_votes_paged_s; /* the last page because no seat voted; 0: none */
 	/* A page of her incident was for an outage that had been total for the wait: surely, or possibly. */

@@ -144,6 +144,17 @@ static bool joins_neighbor(const struct bench *b, const struct concern *c)
 	return false;
 }
 
+/*
+ * Whether a loud digest has included the outage of C before its own wait was over. The incident has
+ * then begun with that digest, and not with a page for a total outage.
+ */
+static bool was_included_in_push(const struct bench *b, const struct concern *c)
+{
+	const struct concern *push = &b->concern[PUSH][c->monitor][c->problem];
+
+	return push->is_woken && push->was_included;
+}
+
 void pages_note(struct bench *b, struct concern *c)
 {
 	const struct target *t = &b->target[c->monitor];
@@ -151,7 +162,7 @@ void pages_note(struct bench *b, struct concern *c)
 
 	c->may_know_total &= c->is_woken;
 	if (is_first) {
-		c->knows_total = false;
+		c->knows_total = c->was_included = false;
 		c->first_woken_at_s = b->now_s;
 		c->lacked = t->lacked;
 		c->had = 0;
@@ -160,7 +171,7 @@ void pages_note(struct bench *b, struct concern *c)
 	}
 	c->had |= t->had | targets_traits(&b->world, t->found) | IS_OUTAGE;
 	/* A page that has waited for its receiver or a digest was decided earlier, and so is one that joins another. */
-	c->knows_total |= c->receiver == PAGER &&
+	c->knows_total |= c->receiver == PAGER && !(is_first && was_included_in_push(b, c)) &&
 			  MIN(MIN(t->failing_s, c->ready_s), b->now_s - t->banned_at_s) >
 				  bench_wait_s(b) + (joins_neighbor(b, c) ? TIMEOUT_S : 0);
 	c->woken_at_s = b->now_s;

@@ -168,7 +168,10 @@ static void take_loud_items(struct bench *b, struct concern **items, int n, bool
 			continue;
 		/* An undetermined alert that becomes critical again wakes by itself too. */
 		bool returns = n > 1 && items[i]->is_woken && b->no_quorum_at_s > b->quorum_at_s;
+		bool is_early = n > 1 && !items[i]->is_woken &&
+				b->target[items[i]->monitor].failing_s < bench_wait_s(b);
 		pages_note(b, items[i]);
+		items[i]->was_included |= is_early;
 		items[i]->is_vague = is_mixed || returns || bench_is_muted(b, items[i]->monitor);
 	}
 }
