@@ -73,6 +73,11 @@ bool endings_may_be_merged(const struct bench *b, const struct concern *c)
 	return c->receiver == PUSH && c->problem == PROBLEM_THRESHOLD && was_delayed(b, c);
 }
 
+void endings_take_withdrawal(const struct bench *b, struct concern *c)
+{
+	c->is_vague |= c->is_woken && endings_may_be_merged(b, c);
+}
+
 void endings_take(struct bench *b, struct concern *c)
 {
 	if (!c->is_woken)

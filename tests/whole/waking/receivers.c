@@ -238,6 +238,8 @@ static void take_push(struct bench *b, const json_t *entry)
 		if (m->kind == KIND_SLOW && m->event == EVENT_UPDATE && m->severity == LEVEL_NONE &&
 			c->is_woken && c->is_vague)
 			unclear[n_unclear++] = c;
+		if (m->event == EVENT_CLOSING && !m->good_news)
+			endings_take_withdrawal(b, c);
 		if (says_over(m))
 			endings_take(b, c);
 		else if (all->loud && !m->acknowledged && may_wake(m) &&
