@@ -52,6 +52,7 @@ struct target {
 		seen_at_s; /* of an error that is no ban, and of a check that newly failed */
 	unsigned had, lacked, acknowledged; /* traits since the last recovery */
 	int healthy_s, failures, banned_at_s;
+	int restarted_at_s; /* the coordinator started during an outage that spared a seat */
 	int all_banned_at_s,
 		partly_banned_at_s; /* all running seats got status 403, or only some */
 	bool had_quorum;            /* since the failure began */

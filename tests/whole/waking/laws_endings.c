@@ -5,6 +5,15 @@
 #include <string.h>
 #include <sys/param.h>
 
+/*
+ * A limit of the product: the first votes after a start can interrupt the outage clock if one of
+ * them is a success. A first page after that takes the outage for two failures in quick succession.
+ */
+static bool may_be_split_by_restart(const struct target *t, const struct concern *c)
+{
+	return t->restarted_at_s >= t->may_fail_from_s && c->first_woken_at_s >= t->restarted_at_s;
+}
+
 /* The time for which the monitor has to be well before it is over, at least if SURELY is set, and otherwise at most. */
 static int hold_s(const struct bench *b, const struct concern *c, bool surely)
 {
@@ -16,7 +25,9 @@ static int hold_s(const struct bench *b, const struct concern *c, bool surely)
 		return t->is_unsteady && t->failed_at_s - t->may_fail_from_s < UNBROKEN_S
 			       ? bench_wait_s(b)
 			       : 0;
-	return t->relapsed_at_s >= t->series.from_s ? bench_wait_s(b) : 0;
+	return t->relapsed_at_s >= t->series.from_s || may_be_split_by_restart(t, c)
+		       ? bench_wait_s(b)
+		       : 0;
 }
 
 static int longest_well_s(const struct bench *b, const struct concern *c)

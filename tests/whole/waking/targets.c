@@ -45,7 +45,7 @@ void targets_init(struct target *t)
 	t->failed_at_s = t->crawled_at_s = t->may_fail_at_s = t->may_crawl_at_s = LONG_AGO;
 	t->banned_at_s = t->partly_at_s = t->relapsed_at_s = t->no_ban_at_s = t->acknowledged_at_s =
 		LONG_AGO;
-	t->all_banned_at_s = t->partly_banned_at_s = LONG_AGO;
+	t->all_banned_at_s = t->partly_banned_at_s = t->restarted_at_s = LONG_AGO;
 	t->series.calm_s = t->unmuted.calm_s = t->before_outage.calm_s = HISTORY_MAX_S;
 }
 
@@ -123,6 +123,9 @@ static void follow_beliefs(struct bench *b, struct target *t, struct seats real,
 	}
 	if (real.failing > 0 && real.failing < real.running)
 		t->partly_at_s = b->now_s;
+	if (b->now_s == b->world.started_s && 2 * real.failing > real.running &&
+		real.failing < real.running)
+		t->restarted_at_s = b->now_s;
 	if (real.banned + found.banned > 0)
 		t->banned_at_s = b->now_s;
 	if (real.banned > 0 && (real.banned == real.running || found.banned == found.running))
