@@ -16,6 +16,7 @@
 #define TIMEOUT_S 10 /* by which a result can be later than the start of its check */
 #define RETURN_S  30 /* after something was unavailable, until probes have connected or a message is retried */
 #define DAMPED_S  600 /* for which the third improvement of a threshold has to last */
+#define PARTIAL_RUNS 4 /* the fewest runs of failed checks that make a partial outage likely */
 #define LONG_AGO  (-HISTORY_MAX_S)
 // clang-format on
 
@@ -52,6 +53,8 @@ struct target {
 		seen_at_s; /* of an error that is no ban, and of a check that newly failed */
 	unsigned had, lacked, acknowledged; /* traits since the last recovery */
 	int healthy_s, failures, banned_at_s;
+	int runs;           /* of failed checks of each seat, in the present series */
+	int undecided_at_s; /* it may have looked partial, and no quorum could show it as total */
 	int restarted_at_s; /* the coordinator started during an outage that spared a seat */
 	int all_banned_at_s,
 		partly_banned_at_s; /* all running seats got status 403, or only some */

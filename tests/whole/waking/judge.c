@@ -93,6 +93,7 @@ static void take_finding(struct bench *b, const json_t *entry)
 
 	if (finding >= FINDS_503 && finding != t->found[seat])
 		t->seen_at_s = b->now_s;
+	t->runs += finding >= FINDS_503 && t->found[seat] < FINDS_503;
 	t->found[seat] = finding;
 	t->is_confirmed &= finding < FINDS_503;
 	if (json_is_true(json_object_get(entry, "votes")))

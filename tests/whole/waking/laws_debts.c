@@ -118,9 +118,11 @@ static void demand_repetition(struct bench *b, struct concern *c)
 	c->reminded_s = lasted_s > 0 ? c->reminded_s + 1 : 0;
 	if (!c->is_woken || lasted_s == 0 || !can_wake(b, c))
 		return;
+	/* A limit of the product: only a quorum shows that a partial outage has become total. */
+	int total_s = MIN(lasted_s, b->now_s - t->undecided_at_s);
 	if (MIN(t->recovered_at_s, t->may_be_down_from_s) >
 		MAX(c->alarmed_at_s, t->acknowledged_at_s))
-		bench_require(b, c, LAW_UNASSUMING, lasted_s <= relapse_wait_s(b, c) + CHECKS_S,
+		bench_require(b, c, LAW_UNASSUMING, total_s <= relapse_wait_s(b, c) + CHECKS_S,
 			"an unsteady failure has become an unbroken outage, and nobody is woken");
 	if (b->world.with[WITH_REMINDERS] &&
 		t->acknowledged_at_s < MIN(c->first_woken_at_s, t->may_fail_from_s))

@@ -45,7 +45,8 @@ void targets_init(struct target *t)
 	t->failed_at_s = t->crawled_at_s = t->may_fail_at_s = t->may_crawl_at_s = LONG_AGO;
 	t->banned_at_s = t->partly_at_s = t->relapsed_at_s = t->no_ban_at_s = t->acknowledged_at_s =
 		LONG_AGO;
-	t->all_banned_at_s = t->partly_banned_at_s = t->restarted_at_s = LONG_AGO;
+	t->all_banned_at_s = t->partly_banned_at_s = t->restarted_at_s = t->undecided_at_s =
+		LONG_AGO;
 	t->series.calm_s = t->unmuted.calm_s = t->before_outage.calm_s = HISTORY_MAX_S;
 }
 
@@ -177,6 +178,15 @@ static void follow_traits(struct bench *b, int monitor, struct seats found)
 	}
 }
 
+/* Call this after follow_series(). */
+static void follow_runs(const struct bench *b, struct target *t)
+{
+	if (t->series.calm_s > 4 * bench_wait_s(b) + CHECKS_S)
+		t->runs = 0;
+	if (t->runs >= PARTIAL_RUNS && !t->had_quorum)
+		t->undecided_at_s = b->now_s;
+}
+
 static void extend_series(const struct bench *b, struct series *s)
 {
 	if (s->calm_s > 4 * bench_wait_s(b) + CHECKS_S)
@@ -223,4 +233,5 @@ void targets_follow(struct bench *b, int monitor)
 	follow_certainties(b, t, real, found);
 	follow_traits(b, monitor, found);
 	follow_series(b, monitor);
+	follow_runs(b, t);
 }
