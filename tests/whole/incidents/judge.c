@@ -27,8 +27,9 @@ struct service_state {
 	int changed_at_s; /* a new key or name still lacks its trigger; 0: none does */
 	int changed_served_s;
 	int token_at_s, replaced_at_s; /* of the last CHANGE_TOKEN and CHANGE_REPLACE */
-	bool has_lost_channel;         /* one was removed, or renamed without a trace */
-	bool has_new_channel;          /* which pages by itself */
+	bool has_removed_pager;
+	bool has_lost_channel; /* one was removed, or renamed without a trace */
+	bool has_new_channel;  /* which pages by itself */
 };
 
 struct tool {
@@ -81,6 +82,7 @@ static void take_change(struct tool *t, const struct action *a)
 
 	if (a->value == CHANGE_TOKEN)
 		excuse_open_incidents(s);
+	s->has_removed_pager |= a->value == CHANGE_REMOVE;
 	s->has_lost_channel |= a->value == CHANGE_REMOVE || a->value == CHANGE_REPLACE;
 	s->has_new_channel |= json_object_size(s->pages) > 0 && !is_new;
 	s->has_new_channel |= a->value == CHANGE_ADD;
@@ -149,7 +151,9 @@ static void take_request(struct tool *t, const json_t *entry)
 		take_trigger(t, s, event);
 	if (!text_same(action, "resolve"))
 		return;
-	if (t->outages == 1 && is_failing(t) && !s->has_new_channel)
+	/* A trigger that has failed may have opened an incident, so a removed pager resolves its key. */
+	bool is_precaution = s->has_removed_pager && !json_object_get(s->open, key);
+	if (t->outages == 1 && is_failing(t) && !s->has_new_channel && !is_precaution)
 		require(t, LAW_KEPT, false, "the incident of an outage is resolved");
 	json_object_del(s->open, key);
 }
