@@ -59,6 +59,7 @@ struct target {
 	int all_banned_at_s,
 		partly_banned_at_s; /* all running seats got status 403, or only some */
 	bool had_quorum;            /* since the failure began */
+	bool was_last_seen_down;    /* by the probes that run, or that ran last */
 	struct series series, unmuted, before_outage;
 
 	bool is_hindered; /* the failure has met something that must not hold its page back */

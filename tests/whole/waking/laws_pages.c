@@ -14,6 +14,16 @@ static bool groups_with(const struct bench *b, const struct concern *c, int moni
 		       (c->receiver == PUSH || w->with[WITH_PER_CAUSE]));
 }
 
+/*
+ * Whether the last checks before a cut-off showed an outage, and no probe can recheck it yet. Only a
+ * failed page would have restarted the wait, so guarantee 3 allows the first attempt.
+ */
+static bool is_first_unchecked_page(const struct bench *b, const struct concern *c)
+{
+	return c->receiver == PAGER && !b->has_page_failed && b->now_s < b->blind_until_s &&
+	       b->target[c->monitor].was_last_seen_down;
+}
+
 void pages_judge_length(struct bench *b, const struct concern *c)
 {
 	const struct world *w = &b->world;
@@ -34,7 +44,7 @@ void pages_judge_length(struct bench *b, const struct concern *c)
 	/* A first wait below a minute can end before the probes have reconnected. */
 	bench_require(b, c, LAW_BRIEF,
 		b->now_s >= b->cut_off_until_s || (bench_wait_s(b) < 60 && !b->has_page_failed) ||
-			targets_traits(w, w->finds[c->monitor]) ||
+			targets_traits(w, w->finds[c->monitor]) || is_first_unchecked_page(b, c) ||
 			b->target[c->monitor].seen_at_s > b->blind_until_s - RETURN_S,
 		"the return of the coordinator's network wakes for a working target");
 	bench_require(b, c, LAW_BRIEF,

@@ -169,6 +169,8 @@ static void follow_traits(struct bench *b, int monitor, struct seats found)
 	struct target *t = &b->target[monitor];
 	unsigned real = targets_traits(&b->world, b->world.finds[monitor]);
 
+	if (found.running > 0)
+		t->was_last_seen_down = targets_traits(&b->world, t->found) != 0;
 	t->had |= targets_traits(&b->world, t->found);
 	t->lacked |= real ? ALL_TRAITS & ~real : 0;
 	t->healthy_s = counted(t->healthy_s, !real && can_recover(b, t, found));
