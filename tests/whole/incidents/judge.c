@@ -5,7 +5,8 @@
  * resolved  In the end, no incident is open. No request has a key that was replaced.
  * kept      An outage has an incident at each service that a route leads to. During the first
  *           outage, a service that never lacks a channel gets no resolve, and no second page
- *           through the same channel. A new key or name is followed by a trigger.
+ *           through the same channel. A new key or name is followed by a trigger. After the
+ *           removal of a pager, a resolve for a key that has no incident is allowed.
  *
  * The coordinator cannot reach a removed channel after a restart, or after its key was replaced.
  * Incidents that are open then may stay open.
@@ -151,7 +152,7 @@ static void take_request(struct tool *t, const json_t *entry)
 		take_trigger(t, s, event);
 	if (!text_same(action, "resolve"))
 		return;
-	/* A trigger that has failed may have opened an incident, so a removed pager resolves its key. */
+	/* A failed trigger may have opened an incident, so a removed pager resolves its key. */
 	bool is_precaution = s->has_removed_pager && !json_object_get(s->open, key);
 	if (t->outages == 1 && is_failing(t) && !s->has_new_channel && !is_precaution)
 		require(t, LAW_KEPT, false, "the incident of an outage is resolved");

@@ -186,7 +186,7 @@ void endings_take(struct bench *b, struct concern *c);
 void endings_take_hint(const struct bench *b, struct concern *c);
 /* Whether the end can have waited for a digest, in which the next wake-up has replaced it. */
 bool endings_may_be_merged(const struct bench *b, const struct concern *c);
-/* An alert of C is "closed without recovery". That can be such an end, which a digest has delayed. */
+/* An alert of C is "closed without recovery", which can be an end that a digest has delayed. */
 void endings_take_withdrawal(const struct bench *b, struct concern *c);
 void endings_each_second(struct bench *b, struct concern *c);
 

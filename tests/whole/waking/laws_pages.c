@@ -15,8 +15,8 @@ static bool groups_with(const struct bench *b, const struct concern *c, int moni
 }
 
 /*
- * Whether the last checks before a cut-off showed an outage, and no probe can recheck it yet. Only a
- * failed page would have restarted the wait, so guarantee 3 allows the first attempt.
+ * Whether the last checks before a cut-off showed an outage, and no probe can recheck it yet. Only
+ * a failed page would have restarted the wait, so guarantee 3 allows the first attempt.
  */
 static bool is_first_unchecked_page(const struct bench *b, const struct concern *c)
 {
