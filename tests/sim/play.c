@@ -31,8 +31,10 @@ static struct {
 
 static void run_until(int64_t until_ms)
 {
-	while (machine_now_ms() < until_ms)
+	while (machine_now_ms() < until_ms) {
 		machine_step(game.loop, until_ms);
+		probes_take_instant_replies();
+	}
 }
 
 static int probe_of(const struct scn_step *step)

@@ -275,6 +275,15 @@ void probes_set_coordinator(bool is_up)
 		reconnect(&lab.probe[i]);
 }
 
+void probes_take_instant_replies(void)
+{
+	for (int i = 0; i < lab.s->probes; i++)
+		if (lab.probe[i].link.delay_ms == 0) {
+			machine_settle(lab.loop);
+			return;
+		}
+}
+
 /* ---- steps */
 
 /* Makes up for the looks at the clocks since the last one. They would have found nothing. */
@@ -344,7 +353,7 @@ static void change_conduct(struct sim_probe *p, const struct scn_step *step)
 		p->excluded = step->what == AT_EXCLUDED;
 		break;
 	default:
-		ensure(step->what == AT_LINK && step->duration_ms > 0);
+		ensure(step->what == AT_LINK);
 		p->link.delay_ms = step->duration_ms;
 	}
 }

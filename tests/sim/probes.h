@@ -16,6 +16,8 @@ void probes_start(const struct scn *s, uint64_t seed, const struct registered_pr
 void probes_set_coordinator(bool is_up);
 /* STEP is about a target or a probe, which it names by its index. */
 void probes_take_step(const struct scn_step *step);
+/* To be called after the coordinator has run. A link without delay has no timer for its replies. */
+void probes_take_instant_replies(void);
 void probes_stop(void);
 
 #endif

@@ -30,7 +30,7 @@
  *   at 10m probe 2 cut|back|stop|cont|blind|sighted
  *   at 10m probe 2 excluded|included                 its clock is off, so it discards what it finds
  *   at 10m probe 2 fails|passes                      its self-test
- *   at 10m probe 2 link 300ms                        slow: each way
+ *   at 10m probe 2 link 300ms                        each way (default 20ms); 0ms: on the same host
  *   at 10m probe 2 clock ahead|back 1h               its wall clock jumps
  *   at 10m probe 2 busy|idle                         cannot keep its schedule
  *   at 10m probe 2 deaf|hears                        burst orders to it are lost
