@@ -13,8 +13,6 @@
 
 #define FRESH_SLACK_MS      5000
 #define UNDETERMINED_MIN_MS 120000
-/* The tolerance for clocks when a vote claims to have started before its round was ordered. */
-#define ROUND_SKEW_MS 1000
 
 /* ---- parents, maintenance */
 

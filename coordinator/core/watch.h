@@ -489,6 +489,8 @@ bool watch_wants_look(const struct watch *w, int64_t now_ms);
 /* How long a vote is fresh: interval + timeout + 5 s. */
 int64_t watch_fresh_ms(const struct watch_rule *rule);
 
+/* The tolerance for clocks when a vote claims to have started before its round was ordered. */
+#define ROUND_SKEW_MS 1000
 /*
  * Takes a result of probe KEY. ROUND is the number of a burst's round, or 0. The vote whose check
  * started last counts. Votes about another revision are ignored, and votes of unknown rounds count

@@ -235,6 +235,7 @@ enum vote_outcome verdicts_handle_result(
 	if (!wd || watch_find(wd->w, probe->key) < 0)
 		return VOTE_NOT_ASSIGNED;
 	struct vote vote = verdicts_vote_of(r, now_ms);
+	mass_flips_date_recheck(wd, r->round, &vote);
 	if (r->verdict != VERDICT_UP && wd->missed_windows)
 		maintenance_now_apply_past_windows(wd);
 	bool late = is_late(wd, probe->key, r);

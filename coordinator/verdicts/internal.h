@@ -119,9 +119,10 @@ struct watched_monitor {
 	/* Neighbours in verdicts.looks, while the budgets do not allow that check. */
 	bool waits_for_look;
 	struct watched_monitor *look_prev, *look_next;
-	struct mass_flips *counted; /* where it counts as enabled */
-	int64_t turned_at_ms;       /* when it last counted for a mass flip; 0: never */
-	struct mass mass;           /* the mass flip in which it changed, until that is announced */
+	int64_t look_round, look_ordered_at_ms; /* of the last such check; 0: none was ordered */
+	struct mass_flips *counted;             /* where it counts as enabled */
+	int64_t turned_at_ms;                   /* when it last counted for a mass flip; 0: never */
+	struct mass mass; /* the mass flip in which it changed, until that is announced */
 
 	/* Its host: set by hosts.c. */
 	struct cause_member host;
@@ -383,6 +384,8 @@ struct mass_flips {
 };
 /* To be called after each evaluation of WD. WAS_TURNING is w->turning before it. */
 void mass_flips_update(struct watched_monitor *wd, bool was_turning, int64_t now_ms);
+/* Dates VOTE, which is of ROUND, after its order if it answers the last recheck of WD. */
+void mass_flips_date_recheck(const struct watched_monitor *wd, int64_t round, struct vote *vote);
 void mass_flips_tick(struct verdicts *v, int64_t now_ms); /* once a second */
 /* To be called when WD is new, or its monitor has changed, and before WD is removed. */
 void mass_flips_add_monitor(struct watched_monitor *wd);

@@ -12,6 +12,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "quorate/minmax.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -114,7 +115,27 @@ static uint64_t recheck_voters(const struct watch *w, int64_t now_ms)
 
 static bool order_recheck(struct watched_monitor *wd, int64_t now_ms)
 {
-	return bursts_order_checks(wd, recheck_voters(wd->w, now_ms), 1, 0);
+	int64_t round = wd->w->next_round;
+
+	if (!bursts_order_checks(wd, recheck_voters(wd->w, now_ms), 1, 0))
+		return false;
+	wd->look_round = round;
+	wd->look_ordered_at_ms = now_ms;
+	return true;
+}
+
+/*
+ * A recheck counts only if it began after the maintenance or the pause of a doubt had ended, and it
+ * is ordered once, often in that same millisecond. Its start is computed from the probe's rounded
+ * times, so on a fast link it can seem to be no later than the order.
+ */
+void mass_flips_date_recheck(const struct watched_monitor *wd, int64_t round, struct vote *vote)
+{
+	if (round == 0 || round != wd->look_round ||
+		vote->started_at_ms < wd->look_ordered_at_ms - ROUND_SKEW_MS)
+		return;
+	vote->started_at_ms = max_i64(vote->started_at_ms, wd->look_ordered_at_ms + 1);
+	vote->ended_at_ms = max_i64(vote->ended_at_ms, vote->started_at_ms);
 }
 
 static void require_recheck(struct watched_monitor *wd, const struct mass *mass, int64_t now_ms)
