@@ -268,6 +268,8 @@ static struct outcome run(struct driver *d, const struct world *w, struct planne
 		.labels = list_labels(w->labels, BIT(0), labels),
 		.outage = {.phase = w->down ? OUTAGE_DOWN : OUTAGE_NONE,
 			.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
+			/* Routes select by this reason too, and the world has only one. */
+			.reason = w->down ? codes[w->reason] : NULL,
 			.unconfirmed = w->unconfirmed,
 			.in_maintenance = w->in_maintenance,
 			.muted = w->muted,
