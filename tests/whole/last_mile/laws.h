@@ -16,7 +16,10 @@
 #define INCIDENTS_MAX 64
 #define COVERS_MAX    64
 
-/* The time of a route. The two bounds differ if a suspension ends while the coordinator is stopped. */
+/*
+ * The time of a route. The two bounds differ if a suspension ends while the coordinator is stopped,
+ * or if a stop delays the first page.
+ */
 struct span {
 	int least_s, most_s;
 };

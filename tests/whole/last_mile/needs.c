@@ -343,6 +343,20 @@ void needs_follow(struct court *c)
 	}
 }
 
+/*
+ * Whether a stop has come before the first page, which then waits for the votes after the start.
+ * Later steps count from that page (law 10 of the planner). Only an SMS shows what a page is about.
+ */
+static bool stop_delays_first_page(const struct court *c, const struct trouble *t)
+{
+	for (int person = 0; person < 2; person++) {
+		const struct tie *tie = &t->tie[way_of(person, BY_SMS)];
+		if (tie->may_know || tie->missed)
+			return false;
+	}
+	return t->opened_s < c->world.started_s && c->now_s < c->world.started_s + UNDETERMINED_S;
+}
+
 static void advance(struct span *span, bool surely)
 {
 	span->most_s++;
@@ -373,7 +387,7 @@ void needs_pass_second(struct court *c)
 		if (has_begun(c, t, WAY_YUKI_EMAIL, 0))
 			advance(&t->informing, !t->handled_at_stop);
 		if (has_begun(c, t, WAY_YUKI_PHONE, 0))
-			advance(&t->waking, !t->handled_at_stop);
+			advance(&t->waking, !t->handled_at_stop && !stop_delays_first_page(c, t));
 		else if ((t->earlier_s > 0 || t->may_join || t->resumes) &&
 			 has_begun(c, t, WAY_YUKI_PHONE, 1))
 			advance(&t->waking, false);
