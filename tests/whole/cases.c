@@ -79,6 +79,22 @@ static void end_acknowledgement(struct judge *j, struct case_file *c)
 	k->maybe_unhandled_s = j->now_s;
 }
 
+static void follow_partial_outage(
+	const struct judge *j, struct knowledge *k, const struct message *m)
+{
+	bool closes = m->event >= EVENT_CLOSING;
+
+	if (closes && (m->kind == KIND_DOWN ||
+			      (m->kind == KIND_FAILURES && (m->good_news || m->to == TO_PAGER))))
+		k->woken_by_partial &= ~BIT(m->to);
+	if (m->kind != KIND_FAILURES || m->severity != LEVEL_CRITICAL || closes ||
+		j->world.set.option[OPTION_FAILURES])
+		return;
+	k->relieved[m->to] = false;
+	if (m->loud || m->to == TO_PAGER)
+		k->woken_by_partial |= BIT(m->to);
+}
+
 void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 {
 	bool closes = m->event >= EVENT_CLOSING;
@@ -95,7 +111,8 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 	/* The incident of those who were woken has continued from an earlier alert of this outage. */
 	for (struct case_file *old = j->cases; closes && c->kind == KIND_DOWN && old < c; old++)
 		if ((m->to == TO_PAGER || m->to == TO_BOSS) && old->subject == c->subject &&
-			old->kind == KIND_FLAPPING && !(old->open & BIT(TO_LOG)))
+			(old->kind == KIND_FLAPPING || old->kind == KIND_FAILURES) &&
+			!(old->open & BIT(TO_LOG)))
 			old->open &= ~BIT(m->to);
 	if (closes && m->to == TO_LOG && c->kind == KIND_DOWN)
 		end_acknowledgement(j, c);
@@ -120,10 +137,8 @@ void cases_take(struct judge *j, const struct message *m, struct case_file *c)
 			BIT(strstr(m->reason, "certificate") ? KIND_CERTIFICATE : KIND_VALUE);
 	if (m->event <= EVENT_UPDATE)
 		c->duty.woken_s[m->to] = j->now_s;
-	/* A critical failure rate is bad news of the monitor too. */
-	if (m->kind == KIND_FAILURES && m->severity == LEVEL_CRITICAL && !closes &&
-		m->subject != -1)
-		j->of[m->subject].relieved[m->to] = false;
+	if (m->subject != -1 && m->subject < MONITORS)
+		follow_partial_outage(j, &j->of[m->subject], m);
 	if (m->subject == -1 || m->subject >= MONITORS ||
 		(c->kind != KIND_DOWN && c->kind != KIND_FLAPPING && !m->good_news))
 		return;

@@ -142,6 +142,8 @@ struct knowledge {
 	bool certificate_confirmed; /* two probes may have seen one that expires */
 	int compared_for_s;         /* for which a quorum has seen the content of this check */
 	bool relieved[CHANNELS];    /* its last message about the outage is good news */
+	unsigned
+		woken_by_partial; /* channels whose incident began with a partial outage; it outlasts that alert */
 	unsigned char checks[HISTORY_MAX_S + 1];
 	unsigned char timeline[HISTORY_MAX_S + 1]; /* enum sure: whether the ledger has downtime */
 };

@@ -13,7 +13,8 @@ static void require_order(struct judge *j, const struct message *m, const struct
 		return;
 	/* An incident continues from one alert of an outage to the next. */
 	if ((m->to == TO_PAGER || m->to == TO_BOSS) && c->kind == KIND_DOWN &&
-		judge_open_alert(j, c->subject, KIND_FLAPPING, m->to))
+		(judge_open_alert(j, c->subject, KIND_FLAPPING, m->to) ||
+			j->of[c->subject].woken_by_partial & BIT(m->to)))
 		return;
 	judge_require(j, LAW_ORDERED, !closed, "%s gets a message after the closing", to);
 	if (m->event == EVENT_OPENING || m->event == EVENT_TRIGGER || m->event == EVENT_BRIEF)

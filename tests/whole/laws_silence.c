@@ -33,10 +33,7 @@ static void require_outage(struct judge *j, int monitor, int c)
 	const char *name = monitor_names[monitor], *to = recipient_names[c];
 
 	if (d->owed_for_s[c] > delay_of(j, c)) {
-		/* Whom a partial outage has woken stays in that incident. */
-		const struct case_file *partial = judge_open_alert(j, monitor, KIND_FAILURES, c);
-		bool is_in_incident = partial && !j->world.set.option[OPTION_FAILURES] &&
-				      (c == TO_BOSS ? partial->has_paged : c == TO_PAGER);
+		bool is_in_incident = j->of[monitor].woken_by_partial & BIT(c);
 		/* A flapping alert stands for the outage, and exists so that no change is notified. */
 		judge_require(j, LAW_NOTIFIED,
 			is_in_incident || judge_open_alert(j, monitor, KIND_DOWN, c) ||
