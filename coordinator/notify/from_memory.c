@@ -71,13 +71,13 @@ void notify_tell_from_memory(struct notify *n, const char *alert)
 
 	for (const struct channel *c = n->channels; c; c = c->next) {
 		HASH_FIND_STR(c->queues, alert, queue);
-		const struct queued_message *last = find_news(queue);
+		const struct queued_message *last = queue ? find_news(queue) : NULL;
 
-		for (struct queued_message *m = last ? queue->first : NULL; last && m != last->next;
-			m = m->next)
+		if (!last)
+			continue;
+		for (struct queued_message *m = queue->first; m != last->next; m = m->next)
 			m->from_memory = true;
-		if (last)
-			take_earlier_outages_along(last);
+		take_earlier_outages_along(last);
 	}
 }
 

@@ -127,6 +127,7 @@ static int order(struct programs *p, const struct program_run *run, int fd)
 			buf_clear(&text);
 			return 0;
 		}
+		// NOLINTNEXTLINE(clang-analyzer-unix.Errno): a packet is sent whole, or not at all
 		if (errno == EAGAIN)
 			break;
 		helper_stop(p);

@@ -88,6 +88,7 @@ static bool send_line(int priority, const char *line)
 	size_t n = journal_fields(line, field);
 	int rc;
 
+	ensure(n <= JOURNAL_FIELDS_MAX);
 	field[n++] = mem_printf("MESSAGE=%s", line);
 	field[n++] = mem_printf("PRIORITY=%d", priority);
 	for (size_t i = 0; i < n; i++)

@@ -149,7 +149,7 @@ static void examine_abilities(
 		else
 			sample_region(&able, p->region);
 	}
-	if (able.n == all.n || able.n >= m->quorum.seats)
+	if (!unable || able.n == all.n || able.n >= m->quorum.seats)
 		return;
 	enum restriction restriction = registry_restriction(unable, m);
 	findings_addf(v, subject, "regions",

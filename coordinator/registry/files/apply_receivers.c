@@ -301,6 +301,7 @@ static void report_problem(struct merge *m, const struct problem *problem)
 	if (!position) {
 		const struct receivers_list *list = receivers_lists;
 
+		// NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): the table is not empty
 		while (list[1].name && strncmp(list->name, problem->path, (size_t)name_bytes) != 0)
 			list++;
 		problems_add(&m->a->problems, "",
