@@ -13,6 +13,7 @@ import tty
 import unicodedata
 
 from lab import BUILD, Coordinator, Lab, check, equal, patient
+from needs import LIMIT_S
 from peers import Receiver
 
 QUORATE = os.path.join(BUILD, "quorate")
@@ -38,7 +39,7 @@ def run_script(lab: Lab, coordinator: Coordinator, script: str) -> str:
     """Runs SCRIPT as somebody who has copied it from the report."""
     env = {**lab.env, "PATH": f"{BUILD}:{lab.env['PATH']}", "QUORATE_URL": f"http://127.0.0.1:{coordinator.port}",
            "QUORATE_API_KEY": coordinator.api.key}
-    done = subprocess.run(["sh", "-ec", script], env=env, cwd=lab.dir, capture_output=True, text=True, timeout=60)
+    done = subprocess.run(["sh", "-ec", script], env=env, cwd=lab.dir, capture_output=True, text=True, timeout=LIMIT_S)
     equal(done.returncode, 0, f"the status of {script!r} ({done.stdout}{done.stderr})")
     return done.stdout + done.stderr
 
