@@ -54,9 +54,12 @@ esac
 
 fail() { echo "$0: $1" >&2; exit 1; }
 # Upgrades, which have the installed version in brackets, are left out: a newer C library would not work with this machine's loader.
+# Other libraries are taken if they have the version of a new package, because programs use the private symbols of their own source.
 missing_for() { # APT-OPTION… PACKAGE…
     plan=$(apt-get --simulate --no-install-recommends install "$@") || { echo "$plan" >&2; return 1; }
-    echo "$plan" | awk '$1 == "Inst" && $3 !~ /^\[/ { print $2 }'
+    echo "$plan" | awk '$1 == "Inst" && $3 !~ /^\[/ { print $2; new[$3] }
+        $1 == "Inst" && $3 ~ /^\[/ && $2 ~ /^lib/ && $2 !~ /^libc[6-]/ { upgrade[$2] = $4 }
+        END { for (name in upgrade) if (upgrade[name] in new) print name }'
 }
 # shellcheck disable=SC2086
 download() { # APT-OPTION…
