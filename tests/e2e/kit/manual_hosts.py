@@ -73,8 +73,8 @@ class World:
 
     def start_site(self, name: str, address: str, tls: list[str]) -> Nginx:
         run("ip", "address", "add", f"{address}/32", "dev", "lo")
-        port = 443 if name in PUBLIC else 80
-        site: Nginx = Nginx(self.lab, name, [server(f"{address}:{port}", 'return 200 "welcome\\n";', tls if name in PUBLIC else None)])
+        port = 443 if name in PUBLIC_NAMES else 80
+        site: Nginx = Nginx(self.lab, name, [server(f"{address}:{port}", 'return 200 "welcome\\n";', tls if name in PUBLIC_NAMES else None)])
         site.start((address, port))
         return site
 
