@@ -157,12 +157,13 @@ class Bench:
         self.tell(f"longest turn of the loop: {during}", f"{ms:.0f} ms" if ms >= 1 else "< 1 ms")
 
     def add_monitors(self) -> None:
-        """By `quorate apply`, as people do."""
+        """By `quorate apply`, as people do. A newer command line would create nothing at an older coordinator."""
         step = 5000
         for first in range(0, self.monitors, step):
             all_of_them = [{"name": f"monitor {i}", "type": "http", "target": f"http://host-{i}.example.com/", "interval": f"{INTERVAL_S}s",
                             "quorum": {"seats": SEATS}} for i in range(first, min(first + step, self.monitors))]
-            done = self.lab.cli(self.c, "apply", "-f", write(self.lab.file("monitors.json"), json.dumps({"monitors": all_of_them})), timeout=600)
+            path = write(self.lab.file("monitors.json"), json.dumps({"monitors": all_of_them}))
+            done = self.lab.cli(self.c, "apply", "-f", path, timeout=600, executable=os.path.join(self.release or BUILD, "quorate"))
             if done.returncode:
                 sys.exit("bench: apply: " + done.stderr[-1000:])
 
