@@ -20,8 +20,12 @@ fi
 
 say() { printf '\n==== %s\n' "$*"; }
 
-mirror=$(apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Created-By: Packages' | awk -v s="$suite" '$2 == s { print $1; exit }')
-[ -n "$mirror" ] || { echo "tests/systems/chroot.sh: this machine's apt has no $suite to take packages from" >&2; exit 1; }
+mirror_of() { # SUITE
+    apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Created-By: Packages' | awk -v s="$1" '$2 == s && !n++ { print $1 }' | grep . ||
+        { echo "tests/systems/chroot.sh: this machine's apt has no $1 to take packages from" >&2; return 1; }
+}
+mirror=$(mirror_of $suite)
+security=$(mirror_of $suite-security)
 
 mkdir -p "$cache"
 root=$(mktemp -d "$cache/root.XXXXXX")
@@ -37,6 +41,8 @@ else
     tar -C "$root" -xf "$cache/base.tar"
 fi
 chmod 755 "$root"
+# Debian's installer and images add this suite, which has Clang 22; debootstrap does not.
+echo "deb $security $suite-security main" >>"$root/etc/apt/sources.list"
 cp -L /etc/resolv.conf "$root/etc/resolv.conf"
 for scheme in http https; do # this machine's way out, if it has a special one
     eval "$(apt-config shell proxy "Acquire::$scheme::Proxy")"
