@@ -41,6 +41,8 @@ struct pki_spec {
 UNUSED static struct pki_cert pki_make_as(const struct pki_spec *spec)
 {
 	static long serial = 1;
+	/* An engine changes the thread's default context to one that cannot encode keys. */
+	OSSL_LIB_CTX *before = OSSL_LIB_CTX_set0_default(OSSL_LIB_CTX_get0_global_default());
 	struct pki_cert c = {.x509 = X509_new(),
 		.key = spec->rsa_bits > 0 ? EVP_RSA_gen(spec->rsa_bits) : EVP_EC_gen("P-256")};
 	X509_set_version(c.x509, 2);
@@ -63,6 +65,7 @@ UNUSED static struct pki_cert pki_make_as(const struct pki_spec *spec)
 		pki_extension(c.x509, by, NID_info_access, spec->aia);
 	X509_sign(c.x509, spec->issuer != NULL ? spec->issuer->key : c.key,
 		spec->md != NULL ? spec->md : EVP_sha256());
+	OSSL_LIB_CTX_set0_default(before);
 	return c;
 }
 
