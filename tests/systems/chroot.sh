@@ -29,7 +29,7 @@ security=$(mirror_of $suite-security)
 
 mkdir -p "$cache"
 root=$(mktemp -d "$cache/root.XXXXXX")
-trap '[ -n "${KEEP:-}" ] || { umount -R "$root/proc" "$root/dev/shm" 2>/dev/null || true; rm -rf --one-file-system "$root"; }' EXIT
+trap '[ -n "${KEEP:-}" ] || { umount -R "$root/proc" "$root/dev/shm" "$root/dev/ptmx" "$root/dev/pts" 2>/dev/null || true; rm -rf --one-file-system "$root"; }' EXIT
 if [ ! -e "$cache/base.tar" ]; then
     say "An empty $suite root (debootstrap)"
     debootstrap --variant=minbase --include=git,make "$suite" "$root" "$mirror" >"$cache/debootstrap.log" 2>&1 ||
@@ -50,6 +50,7 @@ for scheme in http https; do # this machine's way out, if it has a special one
     unset proxy
 done
 mount -t proc proc "$root/proc"
+mount -t devpts -o newinstance,ptmxmode=666 devpts "$root/dev/pts" && mount --bind "$root/dev/pts/ptmx" "$root/dev/ptmx"
 mkdir -p "$root/dev/shm" && mount -t tmpfs tmpfs "$root/dev/shm"
 
 # npm needs this machine's registry and certificate authorities, if it has special ones.
