@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 namespace: quorate
 name: quorate
-version: 0.11.0
+version: 0.11.0+0.dev
 readme: README.md
 authors:
   - the quorate authors

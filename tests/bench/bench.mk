@@ -33,13 +33,13 @@ bench-small: all $(BUILD)/tests/bench/played_probes | build/deps/small build/dep
 bench-healthy: all | build/deps/small $(addprefix build/deps/peers-,basic monitoring exporter)
 	$(Q)BUILD=$(BUILD) MONITORS= $(MEASURED) $(PYTHON) tests/bench/healthy.py
 # The programs of `make released` are not optimized. These are compiled with the flags of this build.
-NEWEST_RELEASE = $(lastword $(shell grep -v '^\#' tests/released))
+PREVIOUS_COMMIT = $(lastword $(shell sh tests/systems/previous.sh))
 $(BUILD)/previous/%/build/quorate: | build/deps/build
 	$(Q)mkdir -p $(BUILD)/previous/$* && git archive -o $(BUILD)/previous/$*.tar $* && tar -xf $(BUILD)/previous/$*.tar -C $(BUILD)/previous/$*
 	+$(Q)$(MAKE) -s -C $(BUILD)/previous/$* BUILD=build CFLAGS='$(CFLAGS)' WEB=0 CI= build/quorate-coordinator build/quorate-probe
 	+$(Q)$(MAKE) -s -C $(BUILD)/previous/$* BUILD=build CFLAGS='$(CFLAGS)' WEB=0 CI= build/quorate
-bench-previous: export override PREVIOUS := $(or $(PREVIOUS),$(BUILD)/previous/$(NEWEST_RELEASE)/build)
-bench-previous: $(if $(PREVIOUS),,$(BUILD)/previous/$(NEWEST_RELEASE)/build/quorate)
+bench-previous: export override PREVIOUS := $(or $(PREVIOUS),$(BUILD)/previous/$(PREVIOUS_COMMIT)/build)
+bench-previous: $(if $(PREVIOUS),,$(BUILD)/previous/$(PREVIOUS_COMMIT)/build/quorate)
 	+$(Q)$(MAKE) bench-small MEASURED= MINUTES=2; failed=$$?; $(MAKE) bench-coordinator MEASURED= MONITORS=10000 && exit $$failed
 bench-years-history: all | build/deps/small build/deps/peers-basic
 	$(Q)BUILD=$(BUILD) $(PYTHON) tests/bench/years_history.py

@@ -108,7 +108,7 @@ class Comparison:
 
 
 def main() -> bool:
-    version, commit = rows_of(HERE.parent / "released")[-1].split()
+    version, commit = subprocess.check_output(["sh", HERE.parent / "systems/previous.sh"], text=True).split()
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="this tree's build of tests/whole")
     parser.add_argument("files", nargs="*", type=Path, help="histories to play instead of random ones")

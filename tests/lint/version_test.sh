@@ -19,7 +19,13 @@ compare_records() {
         [ -d "tests/released-interface/$version" ] || echo "tests/released-interface/$version is missing; see CONTRIBUTING.md"
     done
 }
-problems=$(compare_records)
+# A released version reaches back to the one before it. Changes after it belong to the next version, which reaches back to the released one.
+compare_previous() {
+    wanted=$(grep '^## ' CHANGELOG.md | sed -n '2s/^## \[\([0-9.]*\)\].*/\1/p')
+    previous=$(sh tests/systems/previous.sh)
+    [ "${previous% *}" = "$wanted" ] || echo "the previous release has to be $wanted, but is ${previous% *}; see CONTRIBUTING.md"
+}
+problems=$(compare_records && compare_previous)
 [ -z "$problems" ] || { echo "$problems"; exit 1; }
 
 dir=$(mktemp -d)

@@ -6,9 +6,9 @@
 #
 # Run it in a checkout of that commit; only tests/ may differ from it.
 #
-# coordinator.yml, probe.yml, monitors.yml and `commands` there are written by hand, and use everything. Move those of the version
+# coordinator.yml, probe.yml, monitors.yml and `commands` there are written by hand, and use everything. Copy those of the version
 # before here, with the files that they name, and add what is new: the tests name what is missing. Add new kinds of stored objects
-# and their new fields to FILE or COMMANDS in tests/e2e/releases/test_released_objects.py.
+# and their new fields to FILE or COMMANDS in tests/e2e/kit/released_objects.py.
 set -eu
 cd "$(dirname "$0")/../.."
 [ $# = 1 ] || { echo "usage: $0 VERSION" >&2; exit 2; }
@@ -21,7 +21,5 @@ mkdir -p "tests/released-interface/$version"
 export RELEASED="$version"
 for program in cli coordinator probe; do make unit T=released_${program}_test; done
 # The released programs write these samples; one that is there stays as it is.
-make e2e TEST="released_state released_objects released_objects_postgresql"
-# Of earlier releases, only the stored data is still promised.
-find tests/released-interface/*/ -type f ! -name '*.tar.xz' ! -path "*/$version/*" -delete
-sed -i '/^#/!d' tests/released-interface/intended
+make e2e TEST="released_files released_state released_objects released_objects_postgresql"
+[ -e "tests/e2e/samples/open-alerts-$version.tar.xz" ] || make e2e TEST=write_open_alerts

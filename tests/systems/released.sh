@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds the programs of the previous release, the last one in tests/released, into build/released/VERSION, for the tests that run them
+# Builds the programs of the previous release (previous.sh) into build/released/VERSION, for the tests that run them
 # beside the current ones. A second run does nothing. Where the history does not reach back to it (a shallow clone, an unpacked
 # archive) build/released/VERSION/missing says so, and those tests report that they were skipped.
 #
@@ -62,8 +62,9 @@ package() { # VERSION COMMIT FOLDER
     rm -rf "$3/source"
 }
 
-version=$(tail -n 1 tests/released | cut -d' ' -f1)
-commit=$(tail -n 1 tests/released | cut -d' ' -f2)
+previous=$(sh tests/systems/previous.sh)
+version=${previous% *}
+commit=${previous#* }
 folder=build/released/$version
 [ "$(cat "$folder/.done" 2>/dev/null)" = "$commit" ] || build "$version" "$commit" "$folder"
 if [ "${1:-}" = --packages ] && [ -e "$folder/.done" ] && [ ! -e "$folder/packages" ]; then package "$version" "$commit" "$folder"; fi

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Every field that the latest release does not store needs a row in coordinator/store/stored_fields.c, which says whether older versions
- * may ignore it. tests/stored-documents lists the fields of that release; RECORD=VERSION rewrites it after a release.
+ * Every field that the previous release does not store needs a row in coordinator/store/stored_fields.c, which says whether older versions
+ * may ignore it. tests/stored-documents lists the fields of that release; RECORD=VERSION rewrites it when the next one is begun.
  */
 #include <stdarg.h>
 #include <stddef.h>
@@ -357,23 +357,19 @@ static void rows_name_existing_fields(void **state UNUSED)
 	json_decref(fields);
 }
 
-static void the_record_is_of_the_latest_release(void **state UNUSED)
+static void the_record_is_of_the_previous_release(void **state UNUSED)
 {
 	json_t *record = read_record();
-	char *releases = read_text("tests/released");
 
-	*strrchr(releases, ' ') = '\0';
 	assert_string_equal(
-		json_string_value(json_object_get(record, "release")), strrchr(releases, '\n') + 1);
+		json_string_value(json_object_get(record, "release")), previous_release.name);
 	for (json_int_t i = number_in(record, "sqlite_steps"); i < number_in(record, "version");
 		i++)
 		if (sqlite_state_schema.steps[i][0])
 			fail_msg(
 				"a released state.db can have the version %d, and would skip that step: insert empty steps before it",
 				(int)i + 1);
-	assert_string_equal(previous_release.name, strrchr(releases, '\n') + 1);
 	assert_int_equal(SINCE_FLOOR, number_in(record, "version"));
-	free(releases);
 	json_decref(record);
 }
 
@@ -384,7 +380,7 @@ int main(void)
 		cmocka_unit_test(only_a_fitting_row_declares_a_field),
 		cmocka_unit_test(every_kind_is_examined),
 		cmocka_unit_test(rows_name_existing_fields),
-		cmocka_unit_test(the_record_is_of_the_latest_release),
+		cmocka_unit_test(the_record_is_of_the_previous_release),
 	};
 
 	if (getenv("RECORD"))

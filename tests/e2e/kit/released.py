@@ -38,7 +38,7 @@ def versions() -> list[str]:
     return [line.split()[0] for line in lines if line and not line.startswith("#")]
 
 
-PREVIOUS = versions()[-1]
+PREVIOUS = subprocess.check_output(["sh", os.path.join(ROOT, "tests/systems/previous.sh")], text=True).split()[0]
 
 
 class Released(Programs):

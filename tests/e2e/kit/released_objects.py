@@ -31,6 +31,9 @@ monitors:
      request: {credential_hosts: [www.example.com]}, expect: {follow: true, allow_downgrade: true}}
   - {name: billing, http: "https://example.com/", enabled: false,
      request: {auth: {token_url: "https://example.com/token", user: "urn:acme:monitor", password: {secret: acme/key}}}}
+  - {name: servers, http: "https://example.com/?key={{secret:acme/key}}", enabled: false, expect: {working_hosts: 2},
+     request: {other_hosts: [a.example.com, b.example.com], post_quantum: false}}
+  - {name: quic, http: "https://example.com/", enabled: false, request: {http_version: 3}}
   - {name: cellar, heartbeat: 30d}
   - {name: payroll, heartbeat: 30d, service: payroll}
   - {name: banner, browser: "https://example.com/", enabled: false, interval: 10m, steps: [{name: accept, click: "#accept", optional: true}]}

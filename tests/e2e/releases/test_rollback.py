@@ -19,7 +19,7 @@ from kit.manual import follow_manual
 from kit.old_state import load_dump
 from kit.pager import Pager
 from kit.postgresql import Postgresql
-from kit.released import NOW, PREVIOUS, Programs, Released, each_record
+from kit.released import NOW, PREVIOUS, Programs, Released, run_each, versions
 from lab import BUILD, ROOT, check, equal, read, wait_for, write
 from needs import needs
 from peers import Site
@@ -196,7 +196,7 @@ def test_rollback_during_outage(lab: laboratory.Lab) -> None:
 
 @needs("netns", "root", "servers", seconds=20)
 def test_rollback_floor(lab: laboratory.Lab) -> None:
-    """The first start raises the store of every release to the level of the previous one, so an older coordinator refuses it."""
+    """The first start raises the store of every release up to the previous one to that one's level, so an older coordinator refuses it."""
     floor = json.loads(read(ROOT + "/tests/stored-documents"))["version"]
 
     def test(lab: laboratory.Lab, version: str, name: str) -> None:
@@ -218,7 +218,7 @@ def test_rollback_floor(lab: laboratory.Lab) -> None:
     for name in ("state", "objects-postgresql"):
         with laboratory.Lab(lab.file(name)) as own:
             os.chmod(lab.dir, 0o711)
-            each_record(own, lambda lab, version: test(lab, version, name))
+            run_each(own, lambda lab, version: test(lab, version, name), versions()[:versions().index(PREVIOUS) + 1])
 
 
 @needs("netns", "root", "servers", "next", seconds=5)
