@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Each option that chooses an address, with each kind of redirect, against nginx."""
+from kit.api import V1
 from lab import check, equal, wait_for, write
 from needs import needs
 from peers import Nginx, certificates, run
@@ -45,8 +46,12 @@ def test_chosen_address(lab):
     c = lab.coordinator().start()
     lab.trio(c, env={**lab.env, "SSL_CERT_FILE": ca})
     expect = {"follow": True, "allow_downgrade": True}
-    ids = [lab.monitor(c, f"row {i}", "http", f"{target}/?{to}", request=request, expect=expect, interval="2s", timeout="2s")
+    # All rows together need 54 handshakes. At a short interval, a busy machine falls behind, and every check times out.
+    ids = [lab.monitor(c, f"row {i}", "http", f"{target}/?{to}", request=request, expect=expect, interval="1m", timeout="20s")
            for i, (request, target, to, _) in enumerate(ROWS)]
+
+    def check_now(monitor):
+        c.api.must("POST", f"{V1}/monitors/{monitor}/check?refresh=true")
 
     for monitor, row in zip(ids, ROWS):
         lab.wait_state(c, monitor, "up")
@@ -59,8 +64,10 @@ def test_chosen_address(lab):
 
     write(lab.file(B), "")
     for monitor, (request, _, _, stays) in zip(ids, ROWS):
+        check_now(monitor)
         lab.wait_state(c, monitor, "up" if not stays else "degraded" if request is ALL else "down")
     check(f"{B} fails (status 500" in str(c.explain(ids[4])["votes"]), "the broken server is named")
 
     write(lab.file(CDN), "")
+    check_now(left)
     wait_for(lambda: f"{A} fails (after a redirect to {CDN}:443: status 500" in str(c.explain(left)["votes"]), "a failure behind the redirect")
