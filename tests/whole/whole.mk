@@ -35,8 +35,8 @@ compare: $(BUILD)/tests/whole | $(SHARED)
 	+$(Q)$(if $(IN_SUITE),$(call brief,$@)) $(PYTHON) -B tests/compare/compare_releases.py $< $(addprefix --with ,$(WITH)) \
 		$(addprefix --seed ,$(FROM)) $(addprefix --histories ,$(COUNT)) $(if $(RECORD),--record) $(HISTORY)
 
-# AddressSanitizer is faster without the stacks of allocations, and with a small quarantine.
-FAST_ASAN := ASAN_OPTIONS=$$ASAN_OPTIONS:malloc_context_size=0:quarantine_size_mb=4
+# AddressSanitizer is faster with a small quarantine, and short stacks of allocations. With fewer than two frames, it reports no leak.
+FAST_ASAN := ASAN_OPTIONS=$$ASAN_OPTIONS:malloc_context_size=2:quarantine_size_mb=4
 whole-pairs: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)$(FAST_ASAN) $(call brief,$@) $< pairs $(PAIR)
 
