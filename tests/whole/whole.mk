@@ -37,6 +37,10 @@ compare: $(BUILD)/tests/whole | $(SHARED)
 
 # AddressSanitizer is faster with a small quarantine, and short stacks of allocations. With fewer than two frames, it reports no leak.
 FAST_ASAN := ASAN_OPTIONS=$$ASAN_OPTIONS:malloc_context_size=2:quarantine_size_mb=4
+# The simulations run the same code for many virtual days, and the search for uses of a returned function's stack takes up to a quarter
+# of their time. The other tests keep it.
+scenarios models whole whole-last-mile whole-waking whole-incidents: \
+	export ASAN_OPTIONS := $(ASAN_OPTIONS)$(if $(FULL),,:detect_stack_use_after_return=0)
 whole-pairs: $(BUILD)/tests/whole | $(SHARED)
 	$(Q)$(FAST_ASAN) $(call brief,$@) $< pairs $(PAIR)
 
