@@ -53,7 +53,7 @@ def test_import_kuma_files(lab: Lab) -> None:
     check("may be out of date" in convert(path), "a database from before the change to MariaDB")
 
 
-@needs(seconds=5)
+@needs("slow", seconds=5)
 def test_import_kuma_large(lab: Lab) -> None:
     """Many groups, and values of several megabytes, take linear time."""
     many, size = range(2, 20002), 8 << 20

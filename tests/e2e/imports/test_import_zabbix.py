@@ -46,7 +46,7 @@ def secrets_of(monitors: Any) -> list[str]:
     return sorted(set(re.findall(r'"secret": "([^"]*)"', json.dumps(monitors))))
 
 
-@needs("zabbix", "servers", "root", seconds=25)
+@needs("zabbix", "servers", "root", "slow", seconds=25)
 def test_import_zabbix_names(lab: Lab) -> None:
     """The API and an export give the same requests, and both keep the names of an import by 0.9.0."""
     zabbix, c = Zabbix(lab), lab.coordinator().start()

@@ -119,7 +119,7 @@ def test_import_zabbix_actions(lab: Lab) -> None:
         zabbix.call("action.update", *({"actionid": action, "status": 1} for action in chosen))
 
 
-@needs("zabbix", "servers", "root", seconds=20)
+@needs("zabbix", "servers", "root", "slow", seconds=20)
 def test_import_zabbix_first_screen(lab: Lab) -> None:
     """The first screen names the pages that stop or start, and an import that may not read the actions silences nothing."""
     zabbix, c = Zabbix(lab), lab.coordinator().start()
