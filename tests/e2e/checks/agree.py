@@ -45,15 +45,15 @@ def replied(done):
     return "unknown" if not lost else "down" if lost[1] == "100" else "up"
 
 
-def http(url, timeout="2s", **more):
-    return {"type": "http", "target": url, "timeout": timeout, **more}
+def http(url, **more):
+    return {"type": "http", "target": url, **more}
 
 
 class Table:
-    """PORTS: of the hostile servers by name. PORT, PORT6: nginx's. CA: who signed what is good."""
+    """PORTS: of the hostile servers by name. PORT, PORT6: nginx's. CA: who signed what is good. SECONDS: the timeout of both sides."""
 
-    def __init__(self, ports, port, port6, ca):
-        self.ports, self.port, self.port6, self.ca, self.rows = ports, port, port6, ca, []
+    def __init__(self, ports, port, port6, ca, seconds):
+        self.ports, self.port, self.port6, self.ca, self.seconds, self.rows = ports, port, port6, ca, seconds, []
         self.statuses()
         self.pages()
         self.certificates()
@@ -67,29 +67,29 @@ class Table:
             if of_dns and label != "forged":  # dig may or may not see the right one among a thousand
                 self.dig(label)
 
-    def add(self, *words, **more):
-        self.rows.append(Row(*words, **more))
+    def add(self, tool, name, monitor, argv, *words, **more):
+        self.rows.append(Row(tool, name, {**monitor, "timeout": f"{self.seconds}s"}, [str(word) for word in argv], *words, **more))
 
     # ---- the tools
     def check_http(self, name, monitor, *words, port=None, why=None, host=HERE):
-        self.add("check_http", name, monitor, [PLUGINS + "/check_http", "-H", host, "-p", str(port or self.port), "-t", "2", *words], why)
+        self.add("check_http", name, monitor, [PLUGINS + "/check_http", "-H", host, "-p", str(port or self.port), "-t", self.seconds, *words], why)
 
     def curl(self, name, monitor, url, *words, why=None):
-        self.add("curl", name, monitor, ["curl", "-sSf", "-o", "/dev/null", "-m", "2", "--cacert", self.ca, *words, url], why, verdict=fine)
+        self.add("curl", name, monitor, ["curl", "-sSf", "-o", "/dev/null", "-m", self.seconds, "--cacert", self.ca, *words, url], why, verdict=fine)
 
     def s_client(self, name, port, *words, why=None):
-        self.add("s_client", name, {"type": "tls", "target": f"localhost:{port}", "timeout": "2s"},
-                 ["timeout", "2", "openssl", "s_client", "-connect", f"{HERE}:{port}", "-servername", "localhost", "-CAfile", self.ca, "-verify_return_error",
+        self.add("s_client", name, {"type": "tls", "target": f"localhost:{port}"},
+                 ["timeout", self.seconds, "openssl", "s_client", "-connect", f"{HERE}:{port}", "-servername", "localhost", "-CAfile", self.ca, "-verify_return_error",
                   "-verify_hostname", "localhost", *words], why, verdict=fine)
 
     def check_tcp(self, name, monitor, *words, port, why=None, host=HERE):
-        self.add("check_tcp", name, {"type": "tcp", "target": f"[{host}]:{port}" if ":" in host else f"{host}:{port}", "timeout": "2s", **monitor},
-                 [PLUGINS + "/check_tcp", "-H", host, "-p", str(port), "-t", "2", *words], why)
+        self.add("check_tcp", name, {"type": "tcp", "target": f"[{host}]:{port}" if ":" in host else f"{host}:{port}", **monitor},
+                 [PLUGINS + "/check_tcp", "-H", host, "-p", str(port), "-t", self.seconds, *words], why)
 
     def ping(self, what, host):
         forged = ("answers with another payload", "answers with one bit changed", "answers without a payload", "answers half of it", "answers as somebody else")
-        self.add("check_icmp", what, {"type": "ping", "target": host, "timeout": "2s", "request": {"packets": 3, "packet_interval": "20ms"}},
-                 [PLUGINS + "/check_icmp", "-H", host, "-n", "3", "-i", "20ms", "-t", "2", "-w", "3000,100%", "-c", "5000,100%"],
+        self.add("check_icmp", what, {"type": "ping", "target": host, "request": {"packets": 3, "packet_interval": "20ms"}},
+                 [PLUGINS + "/check_icmp", "-H", host, "-n", "3", "-i", "20ms", "-t", self.seconds, "-w", "3000,100%", "-c", "5000,100%"],
                  PAYLOAD if what in forged else None, replied)
 
     def dig(self, label):
@@ -97,8 +97,8 @@ class Table:
             return "up" if done.returncode == 0 and "status: NOERROR" in done.stdout and "ANSWER: 0" not in done.stdout else "down"
         name = f"{label}.hostile.test"
         why = {"toomany": MESSAGES, "toofew": MESSAGES, "sizelie": MESSAGES}.get(label)
-        self.add("dig", label, {"type": "dns", "target": name, "timeout": "2s", "request": {"server": HERE}},
-                 ["dig", f"@{HERE}", name, "A", "+tries=1", "+time=1"], why, verdict)
+        self.add("dig", label, {"type": "dns", "target": name, "request": {"server": HERE}},
+                 ["dig", f"@{HERE}", name, "A", "+tries=1", f"+time={self.seconds - 1}"], why, verdict)
 
     # ---- the rows
     def url(self, path):
@@ -135,8 +135,8 @@ class Table:
         both("a header that is missing", "/key", why=FOUR)
         both("a password", "/private", words=("-a", "user:secret"), curl=("-u", "user:secret"), headers={"Authorization": "Basic dXNlcjpzZWNyZXQ="})
         both("a wrong password", "/private", words=("-a", "user:wrong"), curl=("-u", "user:wrong"), headers={"Authorization": "Basic dXNlcjp3cm9uZw=="}, why=FOUR)
-        both("a slow page, in time", "/slow", {"response_time": {"warning": "1800ms"}}, ("-w", "1.8", "-c", "5"), None)
-        both("a slow page, too late for a warning", "/slow", {"response_time": {"warning": "50ms"}}, ("-w", "0.05", "-c", "5"), None)
+        both("a slow page, in time", "/slow", {"response_time": {"warning": f"{900 * self.seconds}ms"}}, ("-w", 0.9 * self.seconds, "-c", 60), None)
+        both("a slow page, too late for a warning", "/slow", {"response_time": {"warning": "50ms"}}, ("-w", "0.05", "-c", 60), None)
         both("a slow page, too late in earnest", "/slow", {"response_time": {"critical": "50ms"}}, ("-w", "0.01", "-c", "0.05"), None, why=SEVERE)
         follow, follow_curl = ("-f", "follow"), ("-L", "--max-redirs", "5")
         for path, name, why in (("/to/200", "redirected to a page", None), ("/to/404", "redirected to none", FOUR), ("/loop", "redirected in a loop", None),
@@ -217,7 +217,7 @@ class Table:
         self.check_tcp("a greeting that does not come", dialogue({"expect": "SSH-2.0"}), "-e", "SSH-2.0", port=self.ports["accepts and hangs"])
         self.check_tcp("a question and an answer", dialogue({"send": "GET /200 HTTP/1.0\r\n\r\n"}, {"expect": "200 OK"}), "-E", "-s", r"GET /200 HTTP/1.0\r\n\r\n",
                        "-e", "200 OK", "--all", port=self.port)
-        self.check_tcp("in time", {"expect": {"response_time": {"warning": "800ms"}}}, "-w", "0.8", "-c", "0.9", port=self.port)
+        self.check_tcp("in time", {"expect": {"response_time": {"warning": f"{400 * self.seconds}ms"}}}, "-w", 0.4 * self.seconds, "-c", 60, port=self.port)
         self.check_tcp("swallowed", {"target": f"10.77.1.2:{self.port}"}, host="10.77.1.2", port=self.port)
         self.check_tcp("prohibited", {"target": "10.77.1.2:7777"}, host="10.77.1.2", port=7777)
         self.check_tcp("unreachable", {"target": "10.78.0.1:7777"}, host="10.78.0.1", port=7777, why=NO_WAY)

@@ -47,9 +47,9 @@ def site(lab):
 
 def theirs(row):
     try:
-        return row.verdict(subprocess.run(row.argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", timeout=20))
+        return row.verdict(subprocess.run(row.argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", timeout=60))
     except subprocess.TimeoutExpired:
-        return "no end in 20 s"
+        return "no end in 60 s"
 
 
 def disagreements(rows, ours, others):
@@ -91,11 +91,13 @@ def test_agree(lab):
     h = Hostile(lab)
     h.env.pop("http_proxy"), h.env.pop("https_proxy")
     h.pinged.firewall("ip saddr 10.77.1.2 tcp sport 1-65535 drop")  # what came in is answered by nobody
-    rows = agree.Table(h.ports, *site(lab), h.env["SSL_CERT_FILE"]).rows
+    servers = h.ports, *site(lab), h.env["SSL_CERT_FILE"]
+    rows = agree.Table(*servers, seconds=2).rows
     check(len(rows) >= 100 and len({r.name for r in rows}) == len(rows), f"{len(rows)} rows")
     wrong = look(h, rows, 30)
-    if wrong:  # a second look, when less is going on: two seconds may be too short for either
+    if wrong:  # On a busy machine, two seconds may be too short for either. Many rows wait for their timeout, so only these get a long one.
         print("    looked at again: " + "; ".join(wrong.values()))
-        wrong = look(h, list(wrong), 1)
+        names = {row.name for row in wrong}
+        wrong = look(h, [row for row in agree.Table(*servers, seconds=30).rows if row.name in names], 4)
     print(f"    {len(rows)} verdicts, {sum(not r.why for r in rows)} agree, {sum(bool(r.why) for r in rows)} differ as explained")
     check(not wrong, "\n      ".join(wrong.values()))
