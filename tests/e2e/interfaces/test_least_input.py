@@ -104,6 +104,8 @@ def stored(c: Coordinator, row: Row) -> dict[str, Any]:
     found, = (item for item in items if item.get(key) == row.body[key])
     if row.key == "monitors":
         found = c.api.must("GET", f"{V1}/monitors/{found['id']}?effective=true")
+        if found["state"] == "undetermined":  # there are no probes, so every pending monitor becomes that in time
+            found["state"] = "pending"
     if "pagerduty" in found:  # the form names the secret itself
         found["pagerduty"] = list(found["pagerduty"])
     return {name: value for name, value in found.items() if name not in CIRCUMSTANCES}
