@@ -46,7 +46,7 @@ def test_chosen_address(lab):
     c = lab.coordinator().start()
     lab.trio(c, env={**lab.env, "SSL_CERT_FILE": ca})
     expect = {"follow": True, "allow_downgrade": True}
-    # All rows together need 54 handshakes. At a short interval, a busy machine falls behind, and every check times out.
+    # All rows together need over 50 handshakes. At a short interval, a busy machine falls behind, and every check times out.
     ids = [lab.monitor(c, f"row {i}", "http", f"{target}/?{to}", request=request, expect=expect, interval="1m", timeout="20s")
            for i, (request, target, to, _) in enumerate(ROWS)]
 
