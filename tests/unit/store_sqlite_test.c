@@ -197,7 +197,8 @@ static const char *const old_state[] = {
 	STATE_10,
 	STATE_10,
 	STATE_10,
-	/* 14 to 20 */
+	/* 14 to 21 */
+	STATE_10,
 	STATE_10,
 	STATE_10,
 	STATE_10,
@@ -322,7 +323,7 @@ static void released_schemas_open_with_their_content(void **state)
 		fixture_open(f);
 		char old[40];
 		snprintf(old, sizeof(old), "state.db.schema-%d", version);
-		/* 0.10.0 leaves the version 13 or more, and reads the store after this start too. */
+		/* 0.11.0 leaves the version 13 or more, and reads the store after this start too. */
 		assert_int_equal(access(path_in(f, old), F_OK), version < 13 ? 0 : -1);
 		assert_int_equal(count_objects(f), 1);
 		assert_int_equal(store_last_sequence(f->store), 41);

@@ -90,7 +90,7 @@ def test_greeting_own_connections(lab):
 
 @needs("released", seconds=5)
 def test_greeting_upgrade(lab):
-    """A probe of the previous release votes on a monitor with post_quantum: false, and the monitor prevents a rollback."""
+    """A probe of the previous release votes on a monitor with post_quantum: false, and the monitor permits a rollback."""
     ca, *tls = certificates(lab)
     port = free_port()
     Nginx(lab, "nginx", [server(f"127.0.0.1:{port}", "return 200;", tls)]).start(("127.0.0.1", port))
@@ -102,4 +102,4 @@ def test_greeting_upgrade(lab):
     wait_for(lambda: [v.get("verdict") for v in c.explain(monitor)["votes"]] == ["up", "up"], "the votes of both probes", 30)
     c.stop()
     done = subprocess.run([c.argv[0], "rollback", "-c", c.path, PREVIOUS], env=lab.env, capture_output=True, text=True)
-    check(done.returncode != 0 and "appliance: request.post_quantum" in done.stdout + done.stderr, f"rollback: {done.stdout}{done.stderr}")
+    check(done.returncode == 0 and "can read the state" in done.stdout + done.stderr, f"rollback: {done.stdout}{done.stderr}")

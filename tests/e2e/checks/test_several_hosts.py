@@ -82,11 +82,11 @@ def test_several_hosts_outage(lab):
     probes += [Released().run(lab.probe(c, "old-1", "old", name_servers=[names.address])).start(),
                lab.probe(c, "deaf-1", "deaf", name_servers=[silent_server(lab).replace("@", ":")]).start()]
     lab.wait_connected(c, *probes)
-    ids = {name: lab.monitor(c, name, kind, target, request=request, expect=TWO, quorum={"seats": 4, "gap": "500ms"}, **TIMES)
+    ids = {name: lab.monitor(c, name, kind, target, request=request, expect=TWO, quorum={"seats": 5, "gap": "500ms"}, **TIMES)
            for name, (kind, target, request) in MONITORS.items()}
     for name, monitor in ids.items():
         lab.wait_state(c, monitor, "up")
-        equal([(r["probe"], r["why"]) for r in c.explain(monitor)["refusals"]], [("old-1", "is too old for request.other_hosts")], name)
+        wait_for(lambda: {v["probe"]: v.get("verdict") for v in c.explain(monitor)["votes"]}.get("old-1") == "up", f"the previous release's vote on {name}")
         wait_for(lambda: {v["probe"]: v["reason"] for v in c.explain(monitor)["votes"]}.get("deaf-1") == "internal.self_test",
                  f"the probe with the dead resolver to abstain on {name}")
 
@@ -206,18 +206,16 @@ def test_several_hosts_limits(lab):
         check("127.0.1." not in json.dumps(seen), f"an address for the customer: {seen}")
 
 
-@needs("netns", "released", seconds=30)
+@needs("netns", seconds=30)
 def test_several_hosts_changes(lab):
-    """The alert follows the hosts that fail, also if one region never reaches a host. Old probes that would shrink the quorum are named."""
+    """The alert follows the hosts that fail, also if one region never reaches a host."""
     Nginx(lab, "nginx", [server(f"{a}:80", f"if (-f {lab.file(a)}) {{ return 503; }} return 200;") for a in ADDRESSES.values()]).start((ADDRESSES[1], 80))
     names, astray = Unbound(lab, records=NAMES).run(), Unbound(lab, "astray", {**NAMES, "web3.shop.test": CDN}).run()
     c = lab.coordinator().start()
-    lab.regions(c, [*REGIONS.values(), "old"])
-    lab.wait_connected(c, Released().run(lab.probe(c, "old-1", "old", name_servers=[names.address])).start(), *(
+    lab.regions(c)
+    lab.wait_connected(c, *(
         lab.probe(c, f"{city}-1", region, name_servers=[(names if n else astray).address]).start() for n, (city, region) in enumerate(REGIONS.items())))
     words = ("--http", "http://web1.shop.test/", "--other-host", "web2.shop.test")
-    said = add(lab, c, "shrunk", *words, "--region", "old", "--region", [*REGIONS.values()][1])
-    check("too few regions can check it (1)" in said and "old-1 is too old for request.other_hosts; upgrade" in said, f"the warning: {said}")
     check("too few regions" not in (said := add(lab, c, "pool", *words, "--other-host", "web3.shop.test")), f"a warning with three regions: {said}")
 
     def failed():

@@ -151,14 +151,13 @@ def test_ansible_quorum(lab: Lab) -> None:
 
 @needs("released", seconds=5)
 def test_ansible_monitor_defaults(lab: Lab) -> None:
-    """The module's monitor has the current defaults. At a coordinator of the previous release, it fails before any change."""
+    """The module's monitor has the current defaults, also at a coordinator of the previous release."""
     c = lab.coordinator()
     task = (MONITOR, {"url": f"http://127.0.0.1:{c.port}", "api_key_file": os.path.join(c.dir, "admin.key"), "name": "shop", "type": "http",
                       "target": "https://a.test/"})
     Released().run(c).start()
-    says(local(lab, [task])[0], f"version {c.api.must('GET', '/api/v1/status')['version']},", "nothing was changed")
-    equal(c.api.items("/api/v1/monitors"), [], "the monitors of the previous release")
+    equal(outcome(local(lab, [task])), ["changed"], "the run at the previous release")
     c.stop()
     NOW.run(c).start()
-    equal(outcome(local(lab, [task, task])), ["changed", "ok"], "two runs after the upgrade")
+    equal(outcome(local(lab, [task, task])), ["ok", "ok"], "two runs after the upgrade")
     equal(c.api.must("GET", "/api/v1/monitors/shop")["expect"], {"follow": True, "allow_downgrade": True}, "the defaults")

@@ -5,7 +5,7 @@ import urllib.request
 from typing import Any
 
 from kit.api import messages
-from kit.released import NOW, Released
+from kit.old_state import OldState
 from lab import Lab, check, equal, wait_for
 from needs import needs
 from peers import Receiver
@@ -22,15 +22,11 @@ def window(every: list[str], duration: str, **more: Any) -> dict[str, Any]:
     return {"monitors": ["shop"], "every": every, "at": "02:00", "zone": "Europe/Berlin", "for": duration, **more}
 
 
-@needs("released", seconds=4)
+@needs(seconds=4)
 def test_window_without_gap(lab: Lab) -> None:
-    """A new or changed window must leave a gap. One that the previous release has stored still applies, and `status` names it."""
-    c = lab.coordinator()
-    Released().run(c).start()
+    """A new or changed window must leave a gap. One that 0.10.0 has stored still applies, and `status` names it."""
+    c = lab.coordinator(**OldState(lab, "endless-window-0.10.0").conf).start(60)
     stored = {"monitors": [SHOP], "maintenances": [window(["day"], "30h")]}
-    c.api.must("POST", APPLY, stored)
-    c.stop()
-    NOW.run(c).start()
     endless = c.api.items("/api/v1/maintenances")[0]["id"]
     check(f"{endless} never ends" in lab.cli(c, "status").stdout, "the status")
     equal([item["kind"] for item in c.api.must("POST", APPLY, stored)["objects"]], ["unchanged"], "the same file")

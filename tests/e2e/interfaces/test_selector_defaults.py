@@ -4,6 +4,7 @@ import json
 import shlex
 from typing import Any
 
+from kit.old_state import OldState
 from kit.released import NOW, Released
 from lab import Coordinator, Lab, check, equal, write
 from needs import needs
@@ -32,8 +33,8 @@ SELECTORS: list[tuple[dict[str, Any], str, str | None, str]] = [
 ]
 
 
-def provider(lab: Lab, programs: Any = NOW) -> Coordinator:
-    c: Coordinator = programs.run(lab.coordinator()).start()
+def provider(lab: Lab) -> Coordinator:
+    c: Coordinator = lab.coordinator().start()
     c.api.must("POST", "/api/v1/apply", {"monitors": SHOPS})
     return c
 
@@ -81,24 +82,16 @@ def test_selector_defaults_edit(lab: Lab) -> None:
 
 @needs("released")
 def test_selector_defaults_upgrade(lab: Lab) -> None:
-    """Selectors of the previous release survive every way of writing back what was read, and new ones survive a rollback."""
+    """Selectors of 0.10.0 survive every way of writing back what was read, and new ones survive a rollback."""
     old = Released()
-    c = provider(lab, old)
-    for path, _, _, rest in PERIODS:
-        c.api.must("POST", f"/api/v1/{path}", STAGING | rest)
-    c.api.must("POST", "/api/v1/objectives", {"name": "shop", "target": "99%", **STAGING})
-    c.api.must("POST", "/api/v1/status-pages", {"name": "shop", "components": [{"name": "Shop", **STAGING}]})
+    c = lab.coordinator(**OldState(lab, "selectors-0.10.0").conf).start(60)  # one of each kind with STAGING, beside SHOPS
 
     def counts() -> list[int]:
         selectors = [x for path in ("maintenances", "exclusions", "mutes", "objectives") for x in c.api.items(f"/api/v1/{path}")]
         return [x["covers"] for x in selectors + c.api.must("GET", "/api/v1/status-pages/shop")["components"]]
 
-    equal(counts(), [4, 4, 4, 3, 3], "the previous release")
-    for words in "maintenance start --service shop --for 1h", "mute add --label env=staging --for 1h", "objective add x --service shop --target 99%":
-        check("whose defaults differ" in NOW.quorate(lab, c, *words.split()).stderr, f"{words} at the previous release")
+    equal(counts(), [4, 4, 4, 3, 3], "after the upgrade")
     window = c.api.items("/api/v1/maintenances")[0]["id"]
-    c.stop()
-    NOW.run(c).start()
     for path in f"maintenances/{window}", "objectives/shop", "status-pages/shop":
         c.api.must("PUT", f"/api/v1/{path}", c.api.must("GET", f"/api/v1/{path}"))
     for programs in old, NOW:

@@ -6,6 +6,7 @@ from typing import Any
 from kit.api import MONITORS
 from kit.browser import Browser, press
 from kit.dashboard import log_in
+from kit.old_state import OldState
 from kit.released import NOW, Released
 from kit.ui_editor import edit_monitor, save
 from lab import Coordinator, Lab, check, equal, write
@@ -150,14 +151,14 @@ def test_target_defaults_by_every_way(lab: Lab) -> None:
 
 @needs("released")
 def test_target_defaults_upgrade(lab: Lab) -> None:
-    """Monitors of the previous release survive every way of writing back what was read, and new ones survive a rollback."""
-    old, c = Released(), lab.coordinator()
-    old.run(c).start()
-    c.api.must("POST", "/api/v1/apply", {"monitors": least("old")})
-    equal(values(c, "old"), [was for _, was, _ in LEAST], "the values of the previous release")
-    before = revisions(c)
-    c.stop()
-    NOW.run(c).start()
+    """Monitors of 0.10.0 survive every way of writing back what was read, and new ones survive a rollback."""
+    old, sample = Released(), OldState(lab, "targets-0.10.0")
+    c = lab.coordinator(**sample.conf).start(60)
+    before = sample.facts["revisions"]
+
+    def stored() -> dict[str, object]:
+        return {name: value(c, name) for name in before}
+
     for name in before:
         c.api.must("PUT", f"{MONITORS}/{name}", c.api.must("GET", f"{MONITORS}/{name}"))
     for programs in old, NOW:
@@ -165,28 +166,25 @@ def test_target_defaults_upgrade(lab: Lab) -> None:
         for argv in [("apply", "-f", exported, "--no-wait"), *(("monitor", "set", name, "--memo", programs.folder) for name in before)]:
             done = programs.quorate(lab, c, *argv)
             check(done.returncode == 0, f"{argv}: {done.stderr}")
-    equal((values(c, "old"), revisions(c)), ([was for _, was, _ in LEAST], before), "the stored monitors")
+    equal((stored(), revisions(c)), (sample.facts["values"], before), "the stored monitors")
     for name in before:  # this states the thresholds of certificates, which is a new revision
         c.api.must("PUT", f"{MONITORS}/{name}", c.api.must("GET", f"{MONITORS}/{name}?effective=true"))
     c.api.must("POST", "/api/v1/apply", {"monitors": least("new")})
     c.stop()
     old.run(c).start()
-    equal(list(zip(values(c, "old"), values(c, "new"), strict=True)), [row[1:] for row in LEAST], "the values after a rollback")
+    equal((stored(), values(c, "new")), (sample.facts["values"], [row[-1] for row in LEAST]), "the values after a rollback")
 
 
 @needs("released")
 def test_target_defaults_older_coordinator(lab: Lab) -> None:
-    """The command line creates no monitor with the defaults of the previous release, but can read and pause there."""
+    """The command line creates and changes monitors at a coordinator of the previous release."""
     c = Released().run(lab.coordinator()).start()
     c.api.must("POST", MONITORS, {"name": "old", "http": SITE})
-    theirs, ours = c.api.must("GET", "/api/v1/status")["version"], NOW.quorate(lab, c, "--version").stdout.split()[-1]
     file = write(lab.file("shop.yml"), f"monitors: [{{name: shop, http: '{SITE}'}}]")
-    for words in "monitor add a.test", "monitor add a.test b.test", f"apply -f {file}", f"apply -f {file} --dry-run":
+    for words in "monitor add a.test", f"apply -f {file}", "monitor list", "monitor pause old", "maintenance start old --for 1h":
         done = NOW.quorate(lab, c, *words.split())
-        check(done.returncode == 1 and f"version {theirs}," in done.stderr and f"({ours})" in done.stderr, f"{words}: {done.stderr}")
-    for words in "monitor list", "monitor pause old", "maintenance start old --for 1h":
-        equal(NOW.quorate(lab, c, *words.split()).returncode, 0, words)
-    equal(list(revisions(c)), ["old"], "the monitors")
+        equal(done.returncode, 0, f"{words}: {done.stderr}")
+    equal(sorted(revisions(c)), ["a.test", "old", "shop"], "the monitors")
 
 
 @needs("browser", seconds=15)
@@ -213,10 +211,10 @@ def test_target_defaults_editor(lab: Lab) -> None:
     equal(value(c, f"m{len(rows) - 1}"), [], "the dialogue without its last step")
 
 
-@needs("released")
+@needs()
 def test_certificates_behind_redirects(lab: Lab) -> None:
     """A target that may lead to https gets the default thresholds. A stored one gets only the warning, until that is turned off."""
-    url, c = "http://a.test/", lab.coordinator()
+    url, c = "http://a.test/", lab.coordinator(**OldState(lab, "certificates-0.10.0").conf)  # it has these monitors, as old-NAME
     monitors = {"follows": {"http": url, "expect": {"follow": True}}, "redirect": {"redirect": url},
                 "journey": {"journey": url, "steps": [{"name": "home"}]}, "stays": {"http": url, "expect": {"follow": False}}}
 
@@ -227,10 +225,7 @@ def test_certificates_behind_redirects(lab: Lab) -> None:
         found = [c.api.must("GET", f"{MONITORS}/{prefix}{name}?effective=true")["expect"]["certificate_days"] for name in monitors]
         return [{level: one[level] for level in ("warning", "critical") if one.get(level)} for one in found]
 
-    Released().run(c).start()
-    add("old-")
-    c.stop()
-    NOW.run(c).start()
+    c.start(60)
     add("new-")
     equal(days("new-"), [{"warning": 21, "critical": 7}] * 3 + [{}], "new monitors")
     equal(days("old-"), [{"warning": 21}] * 3 + [{}], "stored monitors")

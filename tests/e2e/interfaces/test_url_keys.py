@@ -2,12 +2,11 @@
 """Keys in the query of a target: who may read them, and secrets in their place. The lab fails a test whose logs have one."""
 import json
 import secrets
-import subprocess
 
 from kit.api import MONITORS
 from kit.providers import Alertmanager
 from kit.released import NOW, Released
-from lab import Child, Lab, check, equal, stays, wait_for
+from lab import Lab, check, equal, stays, wait_for
 from needs import needs
 from peers import Receiver, Site
 
@@ -41,7 +40,7 @@ def test_url_keys_are_redacted(lab: Lab) -> None:
 
 @needs("netns", "released")
 def test_url_secrets(lab: Lab) -> None:
-    """nginx gets the value percent-encoded, and a new one at once. A probe of the previous release gets no seat, and a rollback is refused."""
+    """nginx gets the value percent-encoded, and a new one at once. So it does from a probe of the previous release."""
     value = lab.secret("a+b/" + secrets.token_hex(8))
     site = Site(lab, rules=f'location = /health {{ if ($arg_key != "a%2Bb%2F{value[4:]}") {{ return 403; }} return 200; }}')
     c = lab.coordinator().start()
@@ -50,10 +49,10 @@ def test_url_secrets(lab: Lab) -> None:
     target = site.url + "health?key={{secret:door}}"
     check(b"there is no secret 'door'" in c.api.call("POST", MONITORS, {"name": "shop", "http": target}).body, "a missing secret")
     c.api.must("PUT", "/api/v1/secrets/door", {"value": value})
-    made = c.api.must("POST", MONITORS, {"name": "shop", "http": target, "interval": "1s", "quorum": {"seats": 1}})
+    made = c.api.must("POST", MONITORS, {"name": "shop", "http": target, "interval": "1s", "quorum": {"seats": 2}})
     equal((made["target"], [w for w in made.get("warnings", []) if w["path"] == "target"]), (target, []), "the stored target")
     lab.wait_state(c, made["id"], "up")
-    equal([vote["probe"] for vote in c.explain(made["id"])["votes"]], ["new"], "the voters")
+    wait_for(lambda: [vote.get("verdict") for vote in c.explain(made["id"])["votes"]] == ["up", "up"], "the votes of both probes")
     steps = [{"name": "home"}, {"name": "health", "url": "/health?key={{secret:door}}"}]
     journey = c.api.must("POST", MONITORS, {"name": "steps", "journey": site.url, "steps": steps, "interval": "1s", "quorum": {"seats": 1}})
     lab.wait_state(c, journey["id"], "up")
@@ -62,13 +61,6 @@ def test_url_secrets(lab: Lab) -> None:
     equal(c.api.call("DELETE", "/api/v1/secrets/door").status, 422, "the removal of the secret")
     c.api.must("PUT", "/api/v1/secrets/door", {"value": "another one"})
     lab.wait_state(c, made["id"], "down")
-    c.stop()
-    said = subprocess.run([*c.argv[:1], "rollback", *c.argv[1:], "0.10.0"], env=lab.env, capture_output=True, text=True).stdout
-    check("shop: request.url_secrets" in said, f"the obstacle of a rollback: {said}")
-    c.ends = (*c.ends, 1)
-    Released().run(c)
-    Child.start(c)
-    equal(c.process.wait(20), 1, "the exit status of the previous release")
 
 
 @needs("netns", "peers", "released", "slow", seconds=20)
@@ -85,11 +77,11 @@ def test_url_keys_of_an_open_alert(lab: Lab) -> None:
 
     def instances() -> list[str]:
         return [alert["labels"]["instance"] for alert in manager.firing()]
-    wait_for(instances, "the alert", 60)
+    opened = wait_for(instances, "the alert", 60)
     c.stop()
     NOW.run(c).start()
     lab.wait_settled(c)
-    stays(lambda: instances() == [url], "the same alert", 3)
+    stays(lambda: instances() == opened, "the same alert", 3)
     site.up()
     wait_for(lambda: not instances(), "its end", 60)
     site.down()

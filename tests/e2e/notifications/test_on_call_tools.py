@@ -8,8 +8,8 @@ import yaml
 from kit.api import V1, open_alert
 from kit.coordinators import reload
 from kit.manual import blocks
+from kit.old_state import OldState
 from kit.pager import Pager, accepted
-from kit.released import NOW, Released
 from lab import Lab, check, equal, stays, wait_for
 from needs import needs
 from peers import Receiver
@@ -59,10 +59,9 @@ def test_on_call_organization(lab: Lab) -> None:
     check("テスト" in tool.deliveries[0].json["title"], "a Japanese title")
 
 
-@needs("released", seconds=3)
+@needs(seconds=3)
 def test_pager_body_with_mistake(lab: Lab) -> None:
-    """A pager's body that begins like JSON and is not is refused, whether the channel or the secret comes last.
-    A stored one prevents no other change."""
+    """A pager's body that begins like JSON and is not is refused, whether the channel or the secret comes last."""
     tool = Receiver(lab, "tool")
     c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [tool.port]}).start()
     mistake = '{"{{action}}": "{{key}}",}'
@@ -78,11 +77,14 @@ def test_pager_body_with_mistake(lab: Lab) -> None:
     for text in ("{{action}} {{key}}", "[quorate] {{action}} {{key}}"):
         c.api.must("PUT", f"{V1}/secrets/good", {"value": text})
 
-    c.stop()
-    Released().run(c).start().api.must("PUT", f"{V1}/secrets/good", {"value": mistake})
-    c.stop()
-    stored = NOW.run(c).start().api.must("GET", f"{V1}/receivers/default")["channels"]
+
+@needs(seconds=1)
+def test_pager_body_with_stored_mistake(lab: Lab) -> None:
+    """Such a body, which 0.10.0 has stored, prevents no other change."""
+    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [8080]}, **OldState(lab, "pager-body-0.10.0").conf).start(60)
+    stored = c.api.must("GET", f"{V1}/receivers/default")["channels"]
     c.api.must("PUT", f"{V1}/receivers/default", {"channels": [*stored, {"name": "chat", "slack": {"secret": "url"}}]})
+    equal([channel["name"] for channel in c.api.must("GET", f"{V1}/receivers/default")["channels"]], ["tool", "chat"], "the channels")
 
 
 class SlowPager(Pager):
