@@ -8,6 +8,9 @@
 
 /* TEXT as one component of a path, a query or a form. Letters, digits and "-._~" stay. */
 char *percent_encode(const char *text);
+/* The same for a value that may have been copied from a URL. It is returned as it is if it has
+ * escapes, all of which an encoder could have written, and nothing that would end a component. */
+char *percent_encode_once(const char *text);
 /* Decodes the N bytes at TEXT. A "+" and an invalid escape stay. The result has *OUT_BYTES and a
  * final NUL; it has further NULs if TEXT has "%00". */
 char *percent_decode(const char *text, size_t n, size_t *out_bytes);

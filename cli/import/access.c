@@ -4,6 +4,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "proto/base/url_keys.h"
 #include "proto/monitor/client_certificate.h"
 #include "quorate/limits.h"
 
@@ -15,21 +16,19 @@ bool import_oauth(struct import *im, const char *field, const char *token_url, c
 	const char *secret, const char *scope)
 {
 	json_t *password = import_secret(im, "client secret", secret);
-	char *safe = import_without_keys(token_url);
 
-	if (!password || strcmp(safe, token_url) != 0) {
+	/* Its path often has the id of a tenant, which looks like a key. */
+	if (!password || url_split(token_url).user.at || url_keys_has_named(token_url)) {
 		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"no token is requested; expected: a client secret of %d to %d bytes, and a token URL "
 			"without credentials",
 			SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
 		json_decref(password);
-		free(safe);
 		return false;
 	}
 	import_map(im, field, "request.auth",
-		json_pack("{s:s, s:s, s:o, s:s*}", "token_url", safe, "user", client, "password",
-			password, "scope", *scope ? scope : NULL));
-	free(safe);
+		json_pack("{s:s, s:s, s:o, s:s*}", "token_url", token_url, "user", client,
+			"password", password, "scope", *scope ? scope : NULL));
 	return true;
 }
 

@@ -448,19 +448,25 @@ static json_t *in_order(json_t *monitor)
 	return out;
 }
 
-/* Texts for people may have URLs with a password in them. */
-static void remove_keys(json_t *object)
+/* Texts for people may have URLs with a password or a key in them. A name often is such a URL. */
+static void remove_keys(const struct import *im, json_t *object)
 {
 	const char *name;
 	json_t *value;
 	void *next;
 
 	json_object_foreach_safe (object, next, name, value) {
-		if (!json_is_string(value) ||
-			!url_find_authority(json_string_value(value), SIZE_MAX))
+		const char *text = json_string_value(value);
+		bool is_name = object == im->monitor &&
+			       (text_same(name, "name") || text_same(name, "external_id"));
+
+		if (!text || !(is_name || object != im->monitor || text_same(name, "memo")))
 			continue;
-		char *safe = import_without_keys(json_string_value(value));
-		json_object_set_new(object, name, json_string(safe));
+		char *safe = is_name ? import_without_keys(text) : mem_strdup(text),
+		     *own = import_without_own_keys(im, safe);
+
+		json_object_set_new(object, name, json_string(own));
+		free(own);
 		free(safe);
 	}
 }
@@ -507,8 +513,9 @@ void import_end(struct import *im)
 	json_array_foreach (companions, i, one)
 		if (paused)
 			json_object_set_new(one, "enabled", json_false());
-	remove_keys(im->monitor);
-	remove_keys(json_object_get(im->monitor, "labels"));
+	remove_keys(im, im->monitor);
+	remove_keys(im, json_object_get(im->monitor, "labels"));
+	needles_clear(&im->url_keys);
 	if (!im->refused) {
 		finalize_name(im);
 		finalize_external_id(im);

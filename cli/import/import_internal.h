@@ -9,6 +9,7 @@
 #define QUORATE_CLI_IMPORT_INTERNAL_H
 
 #include "cli/import/import.h"
+#include "proto/base/needles.h"
 #include "proto/schema/schema.h"
 
 #include <stdint.h>
@@ -220,6 +221,7 @@ struct import {
 
 	struct import_secret *secret;
 	size_t n_secrets;
+	struct needles url_keys; /* of the present monitor */
 	json_t *secret_of_value, *secret_names;
 	const char *secret_prefix; /* of new secrets, while they are those of channels; or NULL */
 
@@ -344,9 +346,9 @@ json_t *import_secret_in_files(
 bool import_secret_is_known(const struct import_secret *s);
 /* Prints the command that prompts for the value. */
 void import_print_secret_command(const struct import_secret *s, FILE *out);
-/* Whether a header, or a parameter IN_URL, is a credential, by its name or its value. A header that
- * is wrongly taken for one does no harm; a parameter would pause its monitor. */
-bool import_is_credential(const char *name, const char *value, bool in_url);
+/* Whether a header or a field is a credential, by its name or its value. One that is wrongly taken
+ * for a credential does no harm. For URLs, see url_keys.h. */
+bool import_is_credential(const char *name, const char *value);
 /* Whether TEXT has a word that usually precedes credentials ("password"); and whether VALUE
  * itself looks like a credential. */
 bool import_names_secret(const char *text);
@@ -356,6 +358,8 @@ bool import_is_secret(const char *value);
 /* A copy of TEXT, which is for people, without the credentials in URLs that it has. The caller
  * frees it. */
 char *import_without_keys(const char *text);
+/* The same without only the logins in URLs, and the keys of the present monitor. */
+char *import_without_own_keys(const struct import *im, const char *text);
 /* Whether a header with this name is never a credential, whatever its value looks like. */
 bool import_is_plain_header(const char *name);
 /* Calls import_header() for each member of an object of texts. */

@@ -35,7 +35,7 @@ void import_begin_steps(struct import *im)
 /* Returns a new reference. */
 static json_t *text_or_secret(struct import *im, const char *name, const char *value)
 {
-	json_t *secret = import_is_credential(name, value, false) && !strstr(value, "{{")
+	json_t *secret = import_is_credential(name, value) && !strstr(value, "{{")
 				 ? import_secret(im, name, value)
 				 : NULL;
 

@@ -5,9 +5,12 @@
 #include "proto/base/dump.h"
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
+#include "proto/base/url_keys.h"
 #include "proto/base/utf8.h"
+#include "proto/monitor/monitor_keys.h"
 #include "proto/percent.h"
 #include "quorate/limits.h"
 
@@ -105,65 +108,90 @@ static void convert_userinfo(struct import *im, const char *field, const char *t
 	free(password);
 }
 
-/*
- * Copies the parameters of a URL, which end at END, and replaces credentials with a placeholder.
- * Returns the end of what was written, and in *HIDDEN the name of such a parameter; the caller
- * frees it.
- */
-static char *copy_query(char *to, const char *query, const char *end, char **hidden)
+/* A shorter key cannot be a secret, and stays in its URL. */
+static bool next_key(const char *url, struct url_key *key)
 {
-	while (query < end) {
-		size_t left = (size_t)(end - query), n = strcspn(query + 1, "&#") + 1,
-		       name = strcspn(query, "=");
-
-		n = n < left ? n : left;
-		char *key = name < n ? import_unescaped(query + 1, name - 1) : NULL,
-		     *value = name < n ? import_unescaped(query + name + 1, n - name - 1) : NULL;
-		if (*query != '#' && value && import_is_credential(key, value, true)) {
-			to = mempcpy(to, query, name + 1);
-			to = stpcpy(to, IN_PLACE_OF_KEY);
-			free(*hidden);
-			*hidden = mem_strdup(key);
-		} else {
-			to = mempcpy(to, query, n);
-		}
-		free(key);
-		free(value);
-		query += n;
-	}
-	*to = '\0';
-	return to;
+	while (url_keys_next(url, key))
+		if (key->value.n >= SECRET_VALUE_MIN_BYTES)
+			return true;
+	return false;
 }
 
-/* Allocates a buffer for a copy of TEXT with placeholders for its credentials. */
-static char *alloc_for_copy(const char *text)
+static void append_without_keys(char **out, const char *url)
 {
-	size_t n = 1;
+	const char *rest = url;
 
-	for (const char *c = text; *c; c++)
-		n += *c == '&' || *c == '?';
-	return mem_alloc(strlen(text) + n * sizeof(IN_PLACE_OF_KEY) + 1);
+	for (struct url_key key = {}; next_key(url, &key); rest = key.value.at + key.value.n)
+		mem_append(out, "%.*s" IN_PLACE_OF_KEY, (int)(key.hidden.at - rest), rest);
+	mem_append(out, "%s", rest);
 }
 
-char *import_without_keys(const char *text)
+static char *copy_without_logins(const char *text, bool keeps_keys)
 {
-	char *out = alloc_for_copy(text), *to = out, *hidden = NULL;
+	char *out = mem_strdup("");
 
 	for (const char *host; (host = url_find_authority(text, SIZE_MAX));) {
 		const char *end = host + strcspn(host, " \t\r\n\"'<>");
 		const char *path = host + strcspn(host, "/?# \t\r\n\"'<>"),
 			   *at = memrchr(host, '@', (size_t)(path - host));
-		const char *query = memchr(path, '?', (size_t)(end - path));
-		to = mempcpy(to, text, (size_t)(host - text));
+
+		mem_append(&out, "%.*s", (int)(host - text), text);
 		host = at ? at + 1 : host;
-		query = query ? query : end;
-		to = mempcpy(to, host, (size_t)(query - host));
-		to = copy_query(to, query, end, &hidden);
+		mem_append(&out, "%.*s", (int)(path - host), host);
+		char *rest = mem_copy(path, (size_t)(end - path));
+
+		if (keeps_keys || end - path > URL_MAX_BYTES)
+			mem_append(&out, "%s", keeps_keys ? rest : "/…");
+		else
+			append_without_keys(&out, rest);
+		free(rest);
 		text = end;
 	}
-	strcpy(to, text);
+	mem_append(&out, "%s", text);
+	return out;
+}
+
+char *import_without_keys(const char *text)
+{
+	return copy_without_logins(text, false);
+}
+
+char *import_without_own_keys(const struct import *im, const char *text)
+{
+	char *out = copy_without_logins(text, true);
+	const char *target =
+		strstr(out, IN_PLACE_OF_KEY) ? "" : value_text(im->monitor, "http", "");
+	char *hidden = url_keys_redact_queries_of(out, target);
+
+	if (hidden)
+		mem_set(&out, hidden);
+	free(hidden);
+	if ((hidden = needles_hide(&im->url_keys, out)))
+		mem_set(&out, hidden);
 	free(hidden);
 	return out;
+}
+
+/* Appends the placeholder of a secret that makes a probe send what KEY has. */
+static void append_secret(struct import *im, char **out, const struct url_key *key)
+{
+	char *name = key->name.at ? mem_copy(key->name.at, key->name.n) : mem_strdup("key"),
+	     *written = mem_copy(key->value.at, key->value.n), *sent = percent_encode_once(written);
+	char *value = strcmp(sent, written) == 0 ? mem_strdup(written)
+						 : import_unescaped(written, strlen(written));
+	json_t *secret = import_secret(im, name, value);
+
+	monitor_add_url_key(&im->url_keys, key->value.at, key->value.n,
+		key->value.n - key->hidden.n, KEYS_IN_WRITING);
+	if (secret)
+		mem_append(out, "{{secret:%s}}", member_text(secret, "secret"));
+	else
+		mem_append(out, "%s", written);
+	json_decref(secret);
+	free(name);
+	mem_free_secret(written);
+	mem_free_secret(sent);
+	mem_free_secret(value);
 }
 
 void import_url(struct import *im, const char *field, const char *url)
@@ -177,30 +205,26 @@ void import_url_of(struct import *im, const char *field, const char *type, const
 	const char *authority = url_find_authority(url, SIZE_MAX),
 		   *host = authority ? authority : url;
 	size_t host_bytes = strcspn(host, "/?#");
-	const char *at = memrchr(host, '@', host_bytes), *query;
-	char *clean, *to, *hidden = NULL;
+	const char *at = memrchr(host, '@', host_bytes), *path = host + host_bytes;
+	char *clean = mem_copy(url, (size_t)(host - url));
 
-	to = clean = alloc_for_copy(url);
-	to = mempcpy(to, url, (size_t)(host - url));
 	if (at) {
 		convert_userinfo(im, field, host, (size_t)(at - host));
 		host = at + 1;
 	}
-	query = host + strcspn(host, "?#");
-	to = mempcpy(to, host, (size_t)(query - host));
-	/* what follows is never sent */
-	copy_query(to, query, query + strcspn(query, "#"), &hidden);
-	import_map(im, field, type, json_string(clean));
-	if (hidden) {
-		import_set(im, "enabled", json_false());
-		import_report_field(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"the parameter '%s' is a credential, and a URL cannot name a secret. The "
-			"monitor is paused (enabled: false), with " IN_PLACE_OF_KEY
-			" in its URL: send the key "
-			"in a header if the site accepts that",
-			hidden);
+	mem_append(&clean, "%.*s", (int)(path - host), host);
+	char *sent = mem_copy(path, strcspn(path, "#"));
+	const char *rest = sent;
+
+	/* The schema rejects a longer URL. */
+	for (struct url_key key = {}; strlen(sent) <= URL_MAX_BYTES && next_key(sent, &key);
+		rest = key.value.at + key.value.n) {
+		mem_append(&clean, "%.*s", (int)(key.value.at - rest), rest);
+		append_secret(im, &clean, &key);
 	}
-	free(hidden);
+	mem_append(&clean, "%s", rest);
+	import_map(im, field, type, json_string(clean));
+	mem_free_secret(sent);
 	free(clean);
 }
 
@@ -292,7 +316,7 @@ bool import_is_plain_header(const char *name)
 
 static bool is_secret_header(const char *name, const char *value)
 {
-	return !import_is_plain_header(name) && import_is_credential(name, value, false);
+	return !import_is_plain_header(name) && import_is_credential(name, value);
 }
 
 void import_header(struct import *im, const char *field, const char *name, const char *value)

@@ -7,6 +7,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/base/url_keys.h"
 #include "proto/base/utf8.h"
 #include "quorate/limits.h"
 
@@ -17,7 +18,6 @@
 /* A name may have 64 bytes, with the number after it. */
 #define PART_MAX   56
 #define NUMBER_MAX 8
-#define LONG_BYTES 12 /* longer than an ordinary word or number */
 
 #define COMMENT_COLUMN 59
 
@@ -44,7 +44,7 @@ bool import_names_secret(const char *text)
 	return is_word_of(text, words);
 }
 
-/* Names that credentials have, and other things as well: "?code=jp", "?key=name". */
+/* Names that credentials have, and other things as well: "code: jp", "key: name". */
 static bool may_name_secret(const char *name)
 {
 	static const char *const words[] = {"key", "sign", "code", "sid", NULL};
@@ -52,28 +52,6 @@ static bool may_name_secret(const char *name)
 
 	return is_word_of(name, words) ||
 	       (n > 4 && strchr("-_.", name[n - 4]) && strcasecmp(name + n - 3, "key") == 0);
-}
-
-/* Whether TEXT has 24 letters and digits in a row, with both among them: a key, or a hash. */
-static bool has_long_run(const char *text)
-{
-	size_t run = 0;
-	bool digit = false, letter = false;
-
-	for (; *text; text++) {
-		bool is_digit = isdigit((unsigned char)*text),
-		     is_letter = isalpha((unsigned char)*text);
-		if (!is_digit && !is_letter) {
-			run = 0;
-			digit = letter = false;
-			continue;
-		}
-		digit |= is_digit;
-		letter |= is_letter;
-		if (++run >= 24 && digit && letter)
-			return true;
-	}
-	return false;
 }
 
 bool import_is_secret(const char *value)
@@ -84,7 +62,7 @@ bool import_is_secret(const char *value)
 	for (size_t i = 0; i < ARRAY_LEN(beginnings); i++)
 		if (strncmp(value, beginnings[i], strlen(beginnings[i])) == 0)
 			return true;
-	return has_long_run(value);
+	return url_keys_looks_random(value, strlen(value));
 }
 
 /* Whether VALUE is "{{token}}" or "Bearer {{token}}": the place of a value that a journey saves. */
@@ -96,13 +74,10 @@ static bool is_saved_value(const char *value)
 	return strncmp(from, "{{", 2) == 0 && to && strcmp(to, "}}") == 0;
 }
 
-bool import_is_credential(const char *name, const char *value, bool in_url)
+bool import_is_credential(const char *name, const char *value)
 {
-	size_t n = strlen(value), least = in_url ? LONG_BYTES : SECRET_VALUE_MIN_BYTES;
-
-	return n >= SECRET_VALUE_MIN_BYTES && !is_saved_value(value) &&
-	       (import_names_secret(name) || import_is_secret(value) ||
-		       (n >= least && may_name_secret(name)));
+	return strlen(value) >= SECRET_VALUE_MIN_BYTES && !is_saved_value(value) &&
+	       (import_names_secret(name) || import_is_secret(value) || may_name_secret(name));
 }
 
 /* ---- names */

@@ -9,12 +9,12 @@
 #include "coordinator/explain/alert_paths.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/messages/outage_facts.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
-#include "proto/base/url_keys.h"
 #include "proto/monitor/monitor.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
@@ -43,27 +43,35 @@ static void set_part(const struct schema *schema, void *part, const json_t *valu
 }
 
 /*
- * MONITOR, which may be NULL, with its keys redacted; a new reference. A value that DOC has with
- * its key, since 0.10.0 opened the alert, stays: Alertmanager identifies the alert by it.
+ * Whether OLD, which an earlier release has put into an open alert with a key, is now shown as
+ * SHOWN. Such a text stays, because Alertmanager identifies the alert by it.
  */
-static json_t *monitor_without_keys(
-	const struct alert *doc, const json_t *monitor, const struct id *id)
+static bool is_now_shown_as(
+	const struct alerts *a, const struct id *id, const char *old, const char *shown)
 {
-	const char *name = member_text(monitor, "name"), *target = member_text(monitor, "target");
-	char *new_name = name && !text_same(name, doc->monitor.name)
-				 ? monitor_redacted_name(name, id)
-				 : NULL;
-	char *new_target =
-		target && !text_same(target, doc->monitor.target) ? url_keys_redact(target) : NULL;
-	json_t *out = (json_t *)(uintptr_t)monitor;
+	const struct registered *entry = a->registry ? registry_monitor(a->registry, id) : NULL;
 
-	out = new_name || new_target ? json_copy(out) : json_incref(out);
-	if (new_name)
-		json_object_set_new(out, "name", json_string(new_name));
-	if (new_target)
-		json_object_set_new(out, "target", json_string(new_target));
-	free(new_name);
-	free(new_target);
+	if (!old || !shown || !entry || !entry->m.shown || strcmp(old, shown) == 0)
+		return false;
+	char *hidden = shown_finding(a->registry, &entry->m, old);
+	bool same = hidden && strncmp(hidden, shown, strlen(hidden)) == 0 &&
+		    (!shown[strlen(hidden)] || shown[strlen(hidden)] == ' '); /* before the id */
+
+	free(hidden);
+	return same;
+}
+
+/* The monitor of F, which may be NULL, for DOC; a new reference. */
+static json_t *monitor_of(
+	const struct alerts *a, const struct alert *doc, const struct alert_facts *f)
+{
+	const char *const members[][2] = {
+		{"name", doc->monitor.name}, {"target", doc->monitor.target}};
+	json_t *out = json_copy((json_t *)(uintptr_t)f->monitor);
+
+	for (size_t i = 0; i < ARRAY_LEN(members); i++)
+		if (is_now_shown_as(a, &f->subject, members[i][1], member_text(out, members[i][0])))
+			json_object_set_new(out, members[i][0], json_string(members[i][1]));
 	return out;
 }
 
@@ -272,7 +280,7 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 		doc->started_wall_ms = f->started_wall_ms;
 	doc->severity = f->severity;
 	doc->kind = f->kind;
-	json_t *monitor = monitor_without_keys(doc, f->monitor, &f->subject);
+	json_t *monitor = monitor_of(a, doc, f);
 	set_part(&alert_monitor_schema, &doc->monitor, monitor);
 	json_decref(monitor);
 	set_part(&alert_probe_schema, &doc->probe, f->probe);
@@ -327,27 +335,28 @@ void alert_change_document(struct alerts *a, struct open_alert *alert, const str
 		alert->got_worse = true;
 }
 
-void alert_rename_monitor(struct open_alert *alert, const struct alert_condition *c)
+void alert_rename_monitor(
+	const struct alerts *a, struct open_alert *alert, const struct alert_condition *c)
 {
 	struct alert *doc = &alert->doc;
 
 	if (!c->name || !doc->monitor.name)
 		return;
 	mem_set(&doc->monitor.memo, c->memo);
-	if (strcmp(doc->monitor.name, c->name) == 0)
+	if (strcmp(doc->monitor.name, c->name) == 0 ||
+		is_now_shown_as(a, &alert->subject, doc->monitor.name, c->name))
 		return;
 	json_t *before = identity_of(doc);
-	char *redacted = monitor_redacted_name(c->name, &alert->subject);
 
-	mem_set(&doc->monitor.name, redacted ? redacted : c->name);
-	free(redacted);
+	mem_set(&doc->monitor.name, c->name);
 	record_superseded(doc, before);
 	json_decref(before);
 }
 
-static bool has_same_monitor(const struct alert *doc, const struct alert_facts *f)
+static bool has_same_monitor(
+	const struct alerts *a, const struct alert *doc, const struct alert_facts *f)
 {
-	json_t *monitor = monitor_without_keys(doc, f->monitor, &f->subject);
+	json_t *monitor = monitor_of(a, doc, f);
 	bool same = part_equals(&alert_monitor_schema, &doc->monitor, monitor);
 
 	json_decref(monitor);
@@ -371,7 +380,7 @@ static struct open_alert *update_evidence(struct alerts *a, const struct alert_f
 	}
 	if (!alert || (!has_new_reason(&alert->doc, f) &&
 			      recheck_timed_out == outage_facts_is_unchecked(&alert->doc) &&
-			      has_same_monitor(&alert->doc, f)))
+			      has_same_monitor(a, &alert->doc, f)))
 		return NULL;
 	alert_change_document(a, alert, f);
 	alert->fingerprint = 0; /* force a planner run: routes can match on the reason */

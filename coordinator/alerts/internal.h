@@ -359,7 +359,8 @@ void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why)
  * Copies the monitor's current name and memo from C into ALERT. The target is not updated, because
  * it belongs to the evidence.
  */
-void alert_rename_monitor(struct open_alert *alert, const struct alert_condition *c);
+void alert_rename_monitor(
+	const struct alerts *a, struct open_alert *alert, const struct alert_condition *c);
 /* Updates alerts.n_unreached. Call when doc.reaches_nobody of ALERT may have changed. */
 void alert_update_unreached_count(struct alerts *a, struct open_alert *alert);
 /*

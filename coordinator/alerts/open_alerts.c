@@ -154,7 +154,7 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 {
 	if (a->condition) {
 		const struct alert_condition now = a->condition(a->condition_arg, &alert->subject);
-		alert_rename_monitor(alert, &now);
+		alert_rename_monitor(a, alert, &now);
 	}
 	struct store_batch *b = store_batch_new(a->store);
 	char *text = put_alert(b, alert);

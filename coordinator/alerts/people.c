@@ -11,6 +11,7 @@
 #include "coordinator/alerts/people.h"
 #include "coordinator/alerts/provider.h"
 #include "coordinator/alerts/shared_incidents.h"
+#include "coordinator/registry/shown.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"
@@ -364,18 +365,13 @@ static void acknowledge_total_outage(
 	alert_commit(a, total, apply_verb(a, total, act), NULL, NULL);
 }
 
-enum alert_outcome alerts_apply_action(struct alerts *a, const char *id_or_case,
+static enum alert_outcome apply_action(struct alerts *a, struct open_alert *alert,
 	const struct alert_act *act, json_t **document, char why[ALERT_WHY_SIZE],
 	alert_done_fn done, void *arg)
 {
-	struct open_alert *alert = act->verb == VERB_ACKNOWLEDGE
-					   ? alert_find_current(a, id_or_case)
-					   : find_for_verb(a, id_or_case, act->verb);
 	enum event_type type;
 	bool commented;
 
-	if (!alert)
-		return ALERT_UNKNOWN;
 	if (!alert->doc.case_id)
 		return acknowledge_episode(a, alert, act, document);
 	commented = act->comment && !is_repeated_comment(&alert->doc, act);
@@ -396,6 +392,29 @@ enum alert_outcome alerts_apply_action(struct alerts *a, const char *id_or_case,
 	if (document)
 		*document = alert_encode(&alert->doc);
 	return type != EVENT_UNKNOWN ? ALERT_ACTED : ALERT_SAME;
+}
+
+enum alert_outcome alerts_apply_action(struct alerts *a, const char *id_or_case,
+	const struct alert_act *act, json_t **document, char why[ALERT_WHY_SIZE],
+	alert_done_fn done, void *arg)
+{
+	struct open_alert *alert = act->verb == VERB_ACKNOWLEDGE
+					   ? alert_find_current(a, id_or_case)
+					   : find_for_verb(a, id_or_case, act->verb);
+
+	if (!alert)
+		return ALERT_UNKNOWN;
+	/* A comment outlives the keys by which it could be redacted later. */
+	const struct registered *entry =
+		act->comment && a->registry ? registry_monitor(a->registry, &alert->subject) : NULL;
+	char *hidden = entry ? shown_writing(a->registry, &entry->m, act->comment) : NULL;
+	struct alert_act shown = *act;
+
+	shown.comment = hidden ? hidden : act->comment;
+	enum alert_outcome outcome = apply_action(a, alert, &shown, document, why, done, arg);
+
+	free(hidden);
+	return outcome;
 }
 
 /* ---- anonymizing a person */

@@ -36,11 +36,13 @@ int alerts_read_picture(const json_t *document, struct buf *jpeg)
 }
 
 /* The alert is stored afterwards, so it never announces a screenshot that is not there yet. */
-static void store_picture(struct alerts *a, const struct open_alert *alert, const char *base64)
+static void store_picture(
+	struct alerts *a, const struct open_alert *alert, const char *base64, bool is_public)
 {
 	const char *organization = alert->doc.organization;
 	struct store_batch *b = store_batch_new(a->store);
-	json_t *document = json_pack("{s:s}", "jpeg", base64);
+	json_t *document =
+		json_pack("{s:s, s:o*}", "jpeg", base64, "public", is_public ? json_true() : NULL);
 
 	store_put(b, STORE_PICTURE, &alert->doc.id, organization, document);
 	store_expire_pictures(
@@ -50,7 +52,7 @@ static void store_picture(struct alerts *a, const struct open_alert *alert, cons
 }
 
 bool alerts_add_picture(struct alerts *a, const struct id *monitor, const struct probe *probe,
-	const struct picture *picture)
+	const struct picture *picture, bool is_public)
 {
 	struct open_alert *alert = alert_find_outage(a, monitor);
 	struct buf jpeg;
@@ -63,10 +65,10 @@ bool alerts_add_picture(struct alerts *a, const struct id *monitor, const struct
 		log_warning("alert.picture probe=%s error=\"not a JPEG\"", log_quote(probe->name));
 	if (!valid || !alert)
 		return valid;
-	store_picture(a, alert, picture->jpeg);
+	store_picture(a, alert, picture->jpeg, is_public);
 	json_block_take(&alert->doc.picture,
-		json_pack("{s:s, s:s, s:o}", "probe", probe->name, "region", probe->region,
-			"taken_at",
+		json_pack("{s:s, s:s, s:o*, s:o}", "probe", probe->name, "region", probe->region,
+			"public", is_public ? json_true() : NULL, "taken_at",
 			json_time(picture->taken_wall_ms != UNSET ? picture->taken_wall_ms
 								  : clock_wall_ms())));
 	alert_save(a, alert);

@@ -15,10 +15,11 @@ struct probe;
 
 /*
  * Attaches PICTURE from PROBE to the open down or regional alert of MONITOR, without a
- * notification. Returns false if PICTURE contains no JPEG.
+ * notification. Returns false if PICTURE contains no JPEG. IS_PUBLIC: the check sent no
+ * credentials, so a page without a login may show it.
  */
 bool alerts_add_picture(struct alerts *a, const struct id *monitor, const struct probe *probe,
-	const struct picture *picture);
+	const struct picture *picture, bool is_public);
 /*
  * Puts the image of DOCUMENT, a STORE_PICTURE, into JPEG, which the caller clears in any case.
  * Returns 0, or -1.

@@ -9,7 +9,7 @@ static void alert_cb(void *arg, enum store_error error UNUSED, const json_t *lis
 	const json_t *alert = alert_found(arg, list);
 
 	if (alert)
-		reply_alert_picture(arg, member_text_or_empty(alert, "id"));
+		reply_alert_picture(arg, member_text_or_empty(alert, "id"), false);
 }
 
 static void handle_picture(struct api_request *r)

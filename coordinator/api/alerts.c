@@ -3,6 +3,7 @@
  * Lists alerts, newest first. Open ones come from memory, which is right even while the store is
  * broken; closed ones and "any" come from the store, and only when it has every change.
  */
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/explain/alert_story.h"
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/person_names.h"
@@ -35,7 +36,7 @@ static bool monitor_filter(struct api_request *r, char id[ID_TEXT_SIZE], const c
 	if (!text)
 		return true;
 	*out = id;
-	found = registry_monitor_find(r->coordinator->registry, caller_scope(r), text);
+	found = api_find_monitor(r, text);
 	if (found)
 		id_format(&found->m.id, id);
 	else if (id_parse(text, &parsed) == 0)
@@ -81,9 +82,10 @@ static json_t *for_provider(const json_t *alert)
 
 json_t *alert_for_caller(const struct api_request *r, const json_t *alert)
 {
-	if (!caller_scope(r))
-		return for_provider(alert);
-	return alert_is_of(alert, caller_scope(r)) ? audience_own_alert(alert) : NULL;
+	if (!alert_is_of(alert, caller_scope(r)))
+		return NULL;
+	return api_about_alerts(
+		r, caller_scope(r) ? audience_own_alert(alert) : for_provider(alert));
 }
 
 /* Takes ownership of ALERT, which is as its reader may see it, and adds the wording for people. */
@@ -119,7 +121,7 @@ static bool next_alert(struct listing *l)
 	json_t *seen = !alert ? NULL : l->scope ? audience_own_alert(alert) : for_provider(alert);
 
 	json_decref(alert);
-	if ((seen = person_names_of_alert(l->r, seen)))
+	if ((seen = person_names_of_alert(l->r, api_about_alerts(l->r, seen))))
 		json_array_append_new(l->items, worded(seen, p->japanese));
 	if (p->next == p->limit && json_array_size(p->found) > p->limit)
 		snprintf(l->cursor, sizeof(l->cursor), "%s",
@@ -230,13 +232,13 @@ json_t *alert_find_open(struct alerts *alerts, const char *text)
 /* How to show the alert that was asked for; packed into the request's context. */
 enum { SHOW_CUSTOMER = 1, SHOW_JAPANESE = 2, SHOW_STORY = 4, SHOW_OWN = 8 };
 
-static json_t *shown(const json_t *alert, int how)
+static json_t *shown(const struct api_request *r, const json_t *alert, int how)
 {
 	json_t *out = how & SHOW_OWN        ? audience_own_alert(alert)
 		      : how & SHOW_CUSTOMER ? audience_alert(alert)
 					    : for_provider(alert);
 
-	out = worded(out, how & SHOW_JAPANESE);
+	out = worded(api_about_alerts(r, out), how & SHOW_JAPANESE);
 	return how & SHOW_STORY ? json_convert(out, alert_story) : out;
 }
 
@@ -245,7 +247,7 @@ static void one_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct api_request *r = arg;
 	const json_t *alert = alert_found(r, list);
-	json_t *out = alert ? shown(alert, (int)(intptr_t)r->context) : NULL;
+	json_t *out = alert ? shown(r, alert, (int)(intptr_t)r->context) : NULL;
 
 	/* A key of `default` and some customers has their view, but acts for the provider. */
 	if (out && caller_scope(r) && !scope_is_customers(caller_scope(r)) &&

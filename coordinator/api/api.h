@@ -93,9 +93,6 @@ void api_keep_json(struct api_request *r, json_t *take);
 
 /* Restarts the client's timeout. A long-running handler calls it periodically. */
 void api_still_working(struct api_request *r);
-/* Only a key that may edit a monitor reads the keys in its URLs. Returns a copy of TEXT without
- * them; NULL: nothing is to be hidden. Replies do this themselves, unless they are compressed. */
-char *api_redact(const struct api_request *r, const char *text);
 
 struct task;
 /* As task_start(), for work that ends with R's response: it counts as time that R has kept the loop

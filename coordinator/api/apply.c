@@ -9,6 +9,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/api/first_results.h"
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/api/objects.h"
 #include "coordinator/api/omissions.h"
 #include "coordinator/api/warnings/apply_review.h"
@@ -661,7 +662,7 @@ static void handle_apply(struct api_request *r)
 static void reply_export(
 	struct api_request *r, const char *scope, bool redacts_people, struct omissions *omissions)
 {
-	json_t *out = registry_export(r->coordinator->registry, scope);
+	json_t *out = registry_export(r->coordinator->registry, scope, api_hides_keys(r));
 
 	if (redacts_people)
 		people_redact(json_object_get(out, "people"));

@@ -7,6 +7,7 @@
  */
 #include "coordinator/api/availability.h"
 
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/api/ledger.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/reporting/former.h"
@@ -129,13 +130,28 @@ static struct group *add_to(
 	return g;
 }
 
+/* VALUE, which a label of AS has or had, as the caller may see it. The caller frees it. */
+static char *label_value(const struct api_request *r, const struct monitor *as, const char *value)
+{
+	if (!api_hides_keys(r))
+		return mem_strdup(value);
+	const struct registered *entry = registry_monitor(r->coordinator->registry, &as->id);
+	char *hidden = entry && entry->m.labels.item == as->labels.item
+			       ? shown_writing(r->coordinator->registry, &entry->m, value)
+			       : shown_former_name(value);
+
+	return hidden ? hidden : mem_strdup(value);
+}
+
 static void add_labels(struct availability_report *p, const struct portion *s)
 {
 	const struct pairs *labels = &s->as->labels;
 
 	for (size_t i = 0; i < labels->n; i++) {
-		char *name = mem_printf("%s=%s", labels->item[i].name, labels->item[i].value);
+		char *value = label_value(p->listing.r, s->as, labels->item[i].value),
+		     *name = mem_printf("%s=%s", labels->item[i].name, value);
 		add_to(p, BY_LABEL, name, s);
+		free(value);
 		free(name);
 	}
 	if (labels->n == 0)
@@ -177,14 +193,20 @@ static void add_objectives(
 	}
 }
 
-/* A monitor has one line, with the name that it had at the end of the period. */
-static const char *last_name(struct tenure_walk w)
+/* A monitor has one line, with the name that it had at the end of the period. The caller frees
+ * it. */
+static char *last_name(const struct api_request *r, struct tenure_walk w)
 {
 	const char *name = NULL;
+	bool is_present = false;
 
-	while (tenure_next(&w))
+	while (tenure_next(&w)) {
 		name = w.as.name;
-	return name;
+		is_present = name == w.of->name && !w.of->removed_wall_ms;
+	}
+	char *hidden = name && !is_present && api_hides_keys(r) ? shown_former_name(name) : NULL;
+
+	return hidden ? hidden : mem_strdup(name);
 }
 
 /* Adds the tenure that W is at to OUT, without the exclusions of SEAL (NULL: all exclusions). */
@@ -217,11 +239,12 @@ static void add_monitor(
 	bool later = !w.ongoing && id_wall_ms(id) / 1000 >= w.to_s;
 	int64_t removed_wall_ms =
 		w.ongoing || m->removed_wall_ms / 1000 < w.to_s ? m->removed_wall_ms : 0;
-	const char *name = last_name(w);
 	int64_t created_s = creation_s(id, &p->reading);
 
 	if (p->reading.n == 0 && (later || removed_wall_ms))
 		return;
+	char *name = last_name(r, w);
+
 	if (created_s > w.from_s && (!seal || seal->since_creation))
 		w.from_s = created_s;
 	while (tenure_next(&w)) {
@@ -244,6 +267,7 @@ static void add_monitor(
 			add_objectives(p, &s, seal);
 		json_decref(s.corrections);
 	}
+	free(name);
 }
 
 /* The order does not depend on which monitors have been removed since. */

@@ -2,6 +2,7 @@
 /* The valid values of fields that refer to something; see registry/names/choices.h. */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/registry/names/choices.h"
 #include "coordinator/registry/receivers/receivers.h"
 #include "coordinator/registry/names/referrers.h"
@@ -92,6 +93,7 @@ static void handle_choices(struct api_request *r)
 		.organization = api_query(r, "organization"),
 		.object = api_query(r, "for"),
 		.search = api_query(r, "search"),
+		.hides_keys = api_hides_keys(r),
 		.arg = r->coordinator};
 	int64_t limit;
 

@@ -5,10 +5,12 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/receivers/customer_guard.h"
 #include "coordinator/api/person_names.h"
 #include "coordinator/store/deliveries.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -16,10 +18,16 @@
 #include <string.h>
 
 /* The times of the store are numbers; people want to read them. */
-static json_t *letter_json(const json_t *letter)
+static json_t *letter_json(const struct api_request *r, const json_t *letter)
 {
 	json_t *out = json_copy((json_t *)(uintptr_t)letter);
+	json_t *body = api_hides_keys(r) ? json_loads(member_text_or_empty(letter, "body"), 0, NULL)
+					 : NULL;
+	char *text = body ? json_text(api_about_alerts(r, body), JSON_COMPACT) : NULL;
 
+	if (text)
+		json_object_set_new(out, "body", json_string(text));
+	free(text);
 	json_object_set_new(out, "created_at", json_time(member_int(letter, "created_wall_ms")));
 	return out;
 }
@@ -56,7 +64,7 @@ static void dead_cb(void *arg, enum store_error error UNUSED, const json_t *list
 	items = json_array();
 	json_array_foreach (list, i, letter)
 		if (i < limit)
-			json_array_append_new(items, letter_json(letter));
+			json_array_append_new(items, letter_json(r, letter));
 	if (json_array_size(list) > limit)
 		cursor = cursor_of(json_array_get(list, limit - 1));
 	reply_list(r, items, cursor);

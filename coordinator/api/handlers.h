@@ -101,7 +101,7 @@ json_t *json_convert(json_t *take, json_t *(*convert)(const json_t *document));
 
 /* ---- monitors.c, monitor_input.c */
 /* As answers show it; a new reference. */
-json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool effective);
+json_t *monitor_json(const struct api_request *r, const struct registered *entry, bool effective);
 /* The monitor named in the address; answers 404 itself. */
 struct registered *find_monitor(struct api_request *r);
 /*
@@ -167,7 +167,7 @@ extern const struct schema resume_request_schema;
 extern const struct schema maintenance_selection_schema;
 struct coverage;
 /* Adds to OUT the names of the monitors that C names, and how many it covers. */
-void coverage_describe(struct registry *r, const struct coverage *c, json_t *out);
+void coverage_describe(const struct api_request *r, const struct coverage *c, json_t *out);
 /* If an operator's request R has left the organization of C to its default, adds to OUT the others that C would match. */
 void coverage_describe_others(struct api_request *r, const struct coverage *c, json_t *out);
 

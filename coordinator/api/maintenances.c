@@ -2,6 +2,7 @@
 /* Maintenances: planned, listed, changed, ended early, removed. */
 #include "coordinator/api/objects.h"
 
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/maintenance.h"
 #include "proto/base/text.h"
@@ -10,24 +11,26 @@
 
 /* The id of a removed monitor stays, because clients send the list back: without it, the selector
  * would lose its past or widen. */
-static json_t *names_of(struct registry *r, const struct coverage *c)
+static json_t *names_of(const struct api_request *r, const struct coverage *c)
 {
 	json_t *out = json_array();
 
 	for (size_t i = 0; i < c->monitors.n; i++) {
 		const char *id = c->monitors.item[i];
-		const struct registered *found = registry_monitor_find(r, c->organization, id);
+		const struct registered *found =
+			registry_monitor_find(r->coordinator->registry, c->organization, id);
 
-		json_array_append_new(out, json_string(found ? found->m.name : id));
+		json_array_append_new(
+			out, json_string(found ? api_monitor(r, &found->m)->name : id));
 	}
 	return out;
 }
 
-void coverage_describe(struct registry *r, const struct coverage *c, json_t *out)
+void coverage_describe(const struct api_request *r, const struct coverage *c, json_t *out)
 {
 	if (c->monitors.n > 0)
 		json_object_set_new(out, "monitors", names_of(r, c));
-	coverage_report(r, c, out);
+	coverage_report(r->coordinator->registry, c, out);
 	coverage_state_match(out);
 	if (!c->organization)
 		coverage_state_owner(out);
@@ -57,7 +60,7 @@ static json_t *maintenance_json(struct api_request *r, const void *object, bool 
 	const struct maintenance *mt = object;
 	json_t *out = schema_encode(&maintenance_schema, 0, mt);
 
-	coverage_describe(r->coordinator->registry, &mt->about, out);
+	coverage_describe(r, &mt->about, out);
 	json_object_set_new(out, "on", json_boolean(mt->on));
 	json_object_set_new(out, "window",
 		mt->more ? json_pack("{s:o, s:o}", "from", json_time(mt->window.from_wall_ms), "to",
@@ -106,7 +109,7 @@ static bool is_for_alone(const struct maintenance *mt, const char *id)
 static struct candidates find_by_monitor(struct api_request *r, const char *text)
 {
 	struct registry *registry = r->coordinator->registry;
-	const struct registered *monitor = registry_monitor_find(registry, caller_scope(r), text);
+	const struct registered *monitor = api_find_monitor(r, text);
 	struct candidates once = {0}, recurring = {0};
 	char id[ID_TEXT_SIZE];
 

@@ -3,6 +3,7 @@
  * after a removal or a move. */
 #include "coordinator/api/ledger.h"
 
+#include "coordinator/api/hidden_keys.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -47,8 +48,7 @@ bool require_monitor(struct api_request *r, const struct id *monitor)
 
 void find_monitor_past(struct api_request *r, monitor_past_fn then)
 {
-	const struct registered *found =
-		registry_monitor_find(r->coordinator->registry, caller_scope(r), r->params[0]);
+	const struct registered *found = api_find_monitor(r, r->params[0]);
 	struct id id;
 
 	if (found) {

@@ -64,7 +64,7 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 		error == STORE_OK ? registry_monitor(r->coordinator->registry, id) : NULL;
 
 	if (entry)
-		api_reply_json(r, 200, monitor_json(r->coordinator, entry, false));
+		api_reply_json(r, 200, monitor_json(r, entry, false));
 	else if (error == STORE_OK)
 		reply_not_found(r, "monitor");
 	else

@@ -6,6 +6,7 @@
 #include "coordinator/api/objects.h"
 
 #include "coordinator/api/first_results.h"
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/api/waking.h"
 #include "coordinator/api/warnings/review.h"
 #include "coordinator/explain/audience.h"
@@ -34,8 +35,7 @@
 
 struct registered *find_monitor(struct api_request *r)
 {
-	struct registered *found =
-		registry_monitor_find(r->coordinator->registry, caller_scope(r), r->params[0]);
+	struct registered *found = api_find_monitor(r, r->params[0]);
 
 	if (!found && (found = tenures_find_moved(r->coordinator->registry, r->params[0])) &&
 		!registry_sees(caller_scope(r), found->m.organization))
@@ -79,8 +79,9 @@ static void set_schedule_warnings(json_t *out, const struct monitor *m)
 	set_warnings(out, &warnings);
 }
 
-json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool effective)
+json_t *monitor_json(const struct api_request *r, const struct registered *entry, bool effective)
 {
+	struct coordinator *c = r->coordinator;
 	const struct monitor *m = &entry->m;
 	json_t *out = monitor_encode(m, SCHEMA_REDACT | (effective ? SCHEMA_FULL : 0));
 	int64_t since_wall_ms = UNSET;
@@ -100,7 +101,7 @@ json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool
 	if (state == STATE_MAINTENANCE)
 		json_object_set_new(out, "maintenance", verdicts_maintenance(c->verdicts, &m->id));
 	set_schedule_warnings(out, m);
-	return out;
+	return api_definition(r, m, out);
 }
 
 void monitor_set_warnings(struct registry *registry, json_t *out, const struct monitor *m,
@@ -137,9 +138,10 @@ static void set_warnings_of_request(
  * secrets included; the hash covers the rest as it is shown, a memo for example. It tells versions
  * apart and protects nothing.
  */
-static void format_etag(const struct monitor *m, char etag[ETAG_SIZE])
+static void format_etag(const struct api_request *r, const struct monitor *m, char etag[ETAG_SIZE])
 {
-	char *text = json_text(monitor_encode(m, SCHEMA_REDACT | SCHEMA_FULL), JSON_SORT_KEYS);
+	char *text = json_text(api_definition(r, m, monitor_encode(m, SCHEMA_REDACT | SCHEMA_FULL)),
+		JSON_SORT_KEYS);
 
 	snprintf(etag, ETAG_SIZE, "\"%" PRId64 "-%016" PRIx64 "\"", m->revision, hash_text(text));
 	free(text);
@@ -149,7 +151,7 @@ static void set_etag(struct api_request *r, const struct monitor *m)
 {
 	char etag[ETAG_SIZE];
 
-	format_etag(m, etag);
+	format_etag(r, m, etag);
 	api_set_header(r, "ETag", etag);
 }
 
@@ -208,13 +210,13 @@ static bool list_next(struct listing *base)
 	if (!m)
 		return false;
 	base->last = m->m.id;
-	if (!listing_wants(l, &m->m))
+	if (!listing_wants(l, api_monitor(base->r, &m->m)))
 		return true;
 	if (base->n == (size_t)l->limit) {
 		id_format(&l->shown, base->cursor);
 		return false;
 	}
-	json_array_append_new(base->items, monitor_json(c, m, l->effective));
+	json_array_append_new(base->items, monitor_json(base->r, m, l->effective));
 	l->shown = m->m.id;
 	return true;
 }
@@ -249,7 +251,7 @@ static void handle_monitor_get(struct api_request *r)
 	if (!query_bool(r, "effective", &effective) || !(found = find_monitor(r)))
 		return;
 	set_etag(r, &found->m);
-	out = monitor_json(r->coordinator, found, effective);
+	out = monitor_json(r, found, effective);
 	json_object_set_new(out, "rule", rule_of_monitor(r->coordinator->registry, &found->m));
 	api_reply_json(r, 200, out);
 }
@@ -306,7 +308,7 @@ static void reply_stored(
 		api_set_header(r, "Location", location);
 	}
 	set_etag(r, &found->m);
-	out = monitor_json(r->coordinator, found, false);
+	out = monitor_json(r, found, false);
 	json_object_set_new(out, "rule", rule_of_monitor(r->coordinator->registry, &found->m));
 	set_warnings_of_request(r, out, &found->m);
 	json_add_warnings_of(out, r->warnings);
@@ -409,7 +411,7 @@ static bool check_if_match(struct api_request *r, const struct monitor *m)
 
 	if (!header)
 		return true;
-	format_etag(m, etag);
+	format_etag(r, m, etag);
 	snprintf(revision, sizeof(revision), "\"%" PRId64 "\"", m->revision);
 	if (etag_is_listed(header, etag) || etag_is_listed(header, revision))
 		return true;
@@ -515,7 +517,8 @@ static void handle_monitor_explain(struct api_request *r)
 
 	if (!query_view(r, &view) || !(found = find_monitor(r)))
 		return;
-	explanation = verdicts_explain(r->coordinator->verdicts, &found->m.id);
+	explanation = api_about_monitor(
+		r, &found->m.id, verdicts_explain(r->coordinator->verdicts, &found->m.id));
 	if (!explanation) {
 		reply_not_found(r, "monitor");
 		return;

@@ -13,7 +13,7 @@ static json_t *objective_json(struct api_request *r, const void *object, bool li
 	const struct objective *o = object;
 	json_t *out = schema_encode(&objective_schema, SCHEMA_FULL, o);
 
-	coverage_describe(c->registry, &o->about, out);
+	coverage_describe(r, &o->about, out);
 	coverage_describe_others(r, &o->about, out);
 	json_object_set_new(out, "standing", objectives_describe(c->objectives, o));
 	return out;

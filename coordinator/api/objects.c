@@ -138,8 +138,7 @@ json_t *object_json(struct api_request *r, const void *object, bool listed)
 		view->type->schema, SCHEMA_REDACT | (view->full ? SCHEMA_FULL : 0), object);
 
 	if (view->about)
-		coverage_describe(r->coordinator->registry,
-			(const void *)((const char *)object + view->about), out);
+		coverage_describe(r, (const void *)((const char *)object + view->about), out);
 	return out;
 }
 

@@ -7,6 +7,7 @@
 #include "coordinator/registry/access/secret_urls.h"
 #include "coordinator/registry/reporting/listings.h"
 #include "coordinator/registry/receivers/receivers.h"
+#include "coordinator/registry/shown.h"
 #include "coordinator/registry/status_pages/status_page.h"
 #include "coordinator/statuspages/subscribers.h"
 #include "proto/base/mem.h"
@@ -88,15 +89,15 @@ static void add_monitor(json_t *found, struct registry *r, const struct register
 	const struct monitor *m = &entry->m;
 	const char *owner = m->organization;
 
-	add(found, "heartbeat URLs", m->type == CHECK_HEARTBEAT, owner, m->name);
-	add(found, "inline credentials", has_inline_credentials(m), owner, m->name);
-	add(found, "pauses", registry_longest_pause(entry) != NULL, owner, m->name);
-	add(found, "sources of monitors", m->source != NULL, owner, m->name);
+	add(found, "heartbeat URLs", m->type == CHECK_HEARTBEAT, owner, shown_monitor(m)->name);
+	add(found, "inline credentials", has_inline_credentials(m), owner, shown_monitor(m)->name);
+	add(found, "pauses", registry_longest_pause(entry) != NULL, owner, shown_monitor(m)->name);
+	add(found, "sources of monitors", m->source != NULL, owner, shown_monitor(m)->name);
 	/* A coordinator that has no probes yet chooses regions, which may give the monitor fewer
 	 * seats. */
 	add(found, "automatic failure domains",
 		m->quorum.domain == DOMAIN_AUTO && registry_seat_domain(r, m) > DOMAIN_REGION,
-		owner, m->name);
+		owner, shown_monitor(m)->name);
 }
 
 static void add_page(json_t *found, struct coordinator *c, const struct status_page *page)

@@ -3,6 +3,7 @@
  * or else that of a failed check. */
 #include "coordinator/api/ledger.h"
 
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
@@ -99,7 +100,7 @@ static void add_outage(struct search *s, const char *reason)
 
 	if (s->batch && of) {
 		json_set_text(item, "organization", of->m.organization);
-		json_set_text(item, "monitor", of->m.name);
+		json_set_text(item, "monitor", api_monitor(s->r, &of->m)->name);
 		json_object_set_new(item, "monitor_id", json_id(&s->monitor));
 	}
 	if (!s->batch || of) /* it may have been removed meanwhile */
@@ -121,6 +122,7 @@ static void results_cb(void *arg, enum store_error error UNUSED, const json_t *l
 			json_array_append(failed, result);
 		json_decref(result);
 	}
+	failed = api_about_monitor(s->r, &s->monitor, failed);
 	if (s->japanese)
 		audience_translate_to_japanese(failed);
 	const json_t *found = json_array_get(failed, 0);

@@ -18,6 +18,7 @@
 #include "coordinator/registry/receivers/label_routes.h"
 #include "coordinator/registry/receivers/receivers_people.h"
 #include "coordinator/registry/receivers/route_reasons.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -289,10 +290,11 @@ static void reply_told(struct api_request *r, const struct question *q, const st
 	routing_set_monitor_attributes(&alert, m);
 	routing_set_silence(&alert, silence);
 	api_reply_json(r, 200,
-		json_pack("{s:s*, s:s, s:s, s:s, s:o, s:s*, s:o}", "monitor", m->name,
-			"organization", m->organization, "kind", alert_kind_names[alert.kind],
-			"severity", severity_names[alert.severity], "at", json_time(q->wall_ms),
-			"silent_route", silence.own ? silence.own->name : NULL, "receivers",
+		json_pack("{s:s*, s:s, s:s, s:s, s:o, s:s*, s:o}", "monitor",
+			shown_monitor(m)->name, "organization", m->organization, "kind",
+			alert_kind_names[alert.kind], "severity", severity_names[alert.severity],
+			"at", json_time(q->wall_ms), "silent_route",
+			silence.own ? silence.own->name : NULL, "receivers",
 			person_names_of_channels(r, routing_preview(routing, &alert, q->wall_ms))));
 	routing_clear_alert(&alert);
 	routing_free(routing);

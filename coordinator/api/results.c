@@ -2,6 +2,7 @@
 /* The raw results of one monitor, as their probes sent them, the newest first; and what the job of a heartbeat has reported. */
 #include "coordinator/api/ledger.h"
 
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/door/join.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
@@ -70,11 +71,17 @@ static bool read_cursor(struct api_request *r, struct result_filter *f)
 	return false;
 }
 
+struct results_page {
+	struct id monitor;
+	size_t limit;
+};
+
 /* The list holds one more than the page if there is a next page. */
 static void results_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct api_request *r = arg;
-	size_t limit = (size_t)(intptr_t)r->context, i;
+	const struct results_page *page = r->context;
+	size_t limit = page->limit, i;
 	char cursor[CURSOR_SIZE] = "";
 	json_t *items, *row;
 	int language; /* it was read before */
@@ -89,6 +96,7 @@ static void results_cb(void *arg, enum store_error error UNUSED, const json_t *l
 		}
 		json_array_append_new(items, result_json(r->coordinator->registry, row));
 	}
+	items = api_about_monitor(r, &page->monitor, items);
 	if (caller_scope(r))
 		audience_own_results(items);
 	if (query_enum(r, "lang", language_names, &language) && language == 1)
@@ -110,7 +118,8 @@ static void read_results(struct api_request *r, const struct id *monitor)
 		return;
 	f.monitor = *monitor;
 	f.limit = (int)limit + 1; /* one more tells whether there is a next page */
-	r->context = (void *)(intptr_t)limit;
+	*(struct results_page *)api_keep(r, mem_alloc(sizeof(struct results_page)), free) =
+		(struct results_page){f.monitor, (size_t)limit};
 	store_query_results(r->coordinator->store, &f, results_cb, r);
 }
 

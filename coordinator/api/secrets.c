@@ -10,6 +10,7 @@
 #include "coordinator/registry/files/leftovers.h"
 #include "coordinator/registry/references.h"
 #include "coordinator/registry/secrets/secret_fitting.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/member.h"
@@ -81,7 +82,7 @@ static json_t *secret_json_whole(struct registry *registry, const struct secret 
 
 	for (const struct reference *at = references_first(registry, REFERENT_SECRET, secret->name);
 		at && json_array_size(used_by) < USED_BY_MAX; at = at->next)
-		json_array_append_new(used_by, json_string(at->entry->m.name));
+		json_array_append_new(used_by, json_string(shown_monitor(&at->entry->m)->name));
 	json_object_set_new(out, "used_by", used_by);
 	return out;
 }

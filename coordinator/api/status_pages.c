@@ -70,7 +70,7 @@ static json_t *page_json(struct api_request *r, const void *object, bool listed)
 		coverage_state_match(json_array_get(components, i));
 		if (listed)
 			continue;
-		coverage_describe(r->coordinator->registry, &about, json_array_get(components, i));
+		coverage_describe(r, &about, json_array_get(components, i));
 		/* Clients send components back as they got them, and the schema refuses unknown
 		 * members. */
 		json_object_del(json_array_get(components, i), "covered");

@@ -16,6 +16,7 @@
  */
 #include "coordinator/api/handlers.h"
 #include "coordinator/alerts/position.h"
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/api/http/server.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/seat_words.h"
@@ -49,6 +50,7 @@ struct follower {
 	int64_t sent; /* sequence of the last event sent; not the client's word, which may be of
 			  another store */
 	bool replaying, querying;
+	bool hides_keys;
 	bool has_gap;  /* the reader came back after events that the store did not have yet */
 	bool outdated; /* the store may have got these events after the present query */
 	json_t *kept;  /* [[sequence, event]] that came during the replay */
@@ -105,6 +107,9 @@ static json_t *for_customer(const struct follower *f, const json_t *event)
 static char *format_event(const struct follower *f, const json_t *event)
 {
 	json_t *out = f->scope ? for_customer(f, event) : json_copy((json_t *)(uintptr_t)event);
+
+	if (f->hides_keys)
+		out = shown_alerts(f->coordinator->registry, out, false);
 	json_t *data = json_incref(json_object_get(out, "data"));
 
 	if (data)
@@ -196,7 +201,7 @@ static void fill_gap(struct follower *f)
 		timer_set(&f->wait, 0);
 }
 
-/* Most readers get the text as it is, and in a large outage nobody parses the events of other organizations. */
+/* Editors of all organizations get the text as it is, and in a large outage nobody parses the events of other organizations. */
 static void event_cb(void *arg, int64_t sequence, const struct published_event *published)
 {
 	struct follower *f = arg;
@@ -205,7 +210,7 @@ static void event_cb(void *arg, int64_t sequence, const struct published_event *
 		fill_gap(f);
 		return;
 	}
-	if (!f->replaying && !f->scope) {
+	if (!f->replaying && !f->scope && !f->hides_keys) {
 		send_text(f, sequence, event_type_names[published->type], published->text);
 		return;
 	}
@@ -328,6 +333,7 @@ static void handle_follow(struct api_request *r)
 	}
 	f = mem_alloc(sizeof(*f));
 	f->scope = mem_strdup(caller_scope(r));
+	f->hides_keys = api_hides_keys(r);
 	f->stream = api_stream_begin(r, closed_cb, f);
 	if (!f->stream) {
 		free(f->scope);

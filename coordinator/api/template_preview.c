@@ -5,6 +5,7 @@
 
 #include "coordinator/messages/notification_template.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/shown.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
@@ -75,7 +76,8 @@ static void forget(void *arg)
 static void answer(struct api_request *r, const json_t *alert)
 {
 	const struct preview *p = r->context;
-	json_t *message = make_message(alert, r->coordinator->registry);
+	json_t *message = shown_alerts(
+		r->coordinator->registry, make_message(alert, r->coordinator->registry), false);
 	struct notification *b = notification_of(message, &p->style);
 	json_decref(message);
 	if (!b) {

@@ -4,6 +4,7 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/warnings/reach_change.h"
 #include "coordinator/registry/receivers/consequences.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -27,7 +28,7 @@ static void count(void *unreached, const struct reach_loss *loss)
 	struct tally *tally = loss->gap == GAP_HOURS ? &u->sometimes : &u->always;
 
 	if (loss->gap != GAP_NONE && tally->n++ == 0)
-		tally->example = mem_strdup(loss->monitor->name);
+		tally->example = mem_strdup(shown_monitor(loss->monitor)->name);
 }
 
 static void finish(struct unreached *u)

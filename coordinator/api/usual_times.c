@@ -3,6 +3,7 @@
  * whether it is on or not. */
 #include "coordinator/api/ledger.h"
 
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/verdicts/thresholds/baselines.h"
 #include "proto/base/clock.h"
@@ -25,8 +26,7 @@ static void read_cb(void *arg, enum store_error error UNUSED, const json_t *list
 
 static void handle_usual_times(struct api_request *r)
 {
-	const struct registered *found =
-		registry_monitor_find(r->coordinator->registry, caller_scope(r), r->params[0]);
+	const struct registered *found = api_find_monitor(r, r->params[0]);
 	struct unusual_span *span;
 	int64_t at_ms;
 

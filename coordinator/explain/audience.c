@@ -261,7 +261,8 @@ static const struct shown monitor_shown[] = {{.name = "id"}, {.name = "name"}, {
 	{.name = "target"}, {.name = "other_hosts"}, {.name = "service"}, {.name = "external_id"},
 	{0}};
 
-static const struct shown picture_shown[] = {{.name = "region"}, {.name = "taken_at"}, {0}};
+static const struct shown picture_shown[] = {
+	{.name = "region"}, {.name = "taken_at"}, {.name = "public"}, {0}};
 
 static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "organization"}, {.name = "state"}, {.name = "severity"}, {.name = "kind"},

@@ -5,6 +5,7 @@
  */
 #include "coordinator/fleet/internal.h"
 
+#include "coordinator/registry/shown.h"
 #include "proto/base/log.h"
 #include "proto/base/member.h"
 #include "proto/base/utf8.h"
@@ -81,7 +82,7 @@ static const char *monitor_name(const struct fleet *f, const json_t *result)
 
 	if (text && id_parse(text, &id) == 0)
 		found = registry_monitor(f->c->registry, &id);
-	return found ? found->m.name : NULL;
+	return found ? shown_monitor(&found->m)->name : NULL;
 }
 
 /* Returns RESULT or its replacement, a new reference. NULL: it is dropped. PROBE may be NULL. */

@@ -3,6 +3,7 @@
 
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/registry/reporting/former.h"
+#include "coordinator/registry/shown.h"
 #include "coordinator/verdicts/heartbeats/dismissal.h"
 #include "coordinator/verdicts/heartbeats/job_alert.h"
 #include "coordinator/verdicts/verdicts.h"
@@ -289,7 +290,7 @@ static void load(void *arg, const struct id *id, const json_t *document)
 		return;
 	if (schema_decode(&stored_job_schema, SCHEMA_WIRE, document, &record, &problems) == -1) {
 		log_error("heartbeat.unreadable name=%s member=%s error=%s",
-			log_quote(entry->m.name), log_quote(problems.item[0].path),
+			log_quote(shown_monitor(&entry->m)->name), log_quote(problems.item[0].path),
 			log_quote(problems.item[0].message));
 		schema_clear(&stored_job_schema, &record);
 		return;

@@ -336,6 +336,11 @@ static json_t *read_narrow(const struct forms *f, const char *text, const char *
 json_t *target_read(const struct forms *f, const char *text, const char *type, const char *port,
 	char why[MESSAGE_SIZE])
 {
+	if (strlen(text) > URL_MAX_BYTES) {
+		tr_format(why, MESSAGE_SIZE, "'%s' is %zu bytes long; accepted: at most %d",
+			"target", strlen(text), URL_MAX_BYTES);
+		return NULL;
+	}
 	char *target = narrowed(text), *number = cell_narrowed(port, strlen(port));
 	json_t *monitor = read_narrow(f, target, type, number, why);
 

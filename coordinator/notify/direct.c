@@ -95,7 +95,6 @@ struct delivery *direct_start(struct delivery_queue *queue, delivery_fn done)
 	const struct notify *n = c->notify;
 	json_t *body = json_loads(queue->first->content->text, 0, NULL),
 	       *data = json_object_get(body, "data");
-	message_redact_keys(c->type, data);
 	const struct direct_mail mail = {member_text_or_empty(data, "sender"),
 		member_text_or_empty(data, "subject"), member_text_or_empty(data, "text"),
 		json_is_true(json_object_get(data, "unconfirmed")), member_text(data, "html")};

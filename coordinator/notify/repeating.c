@@ -188,9 +188,8 @@ static void send_slice(struct repeating *r)
 		return;
 	}
 	struct outgoing out = {.key = event_type_names[EVENT_STILL_OPEN],
-		.message = make_body(r),
+		.message = message_without_keys(c, make_body(r)),
 		.timeout_ms = c->conf->timeout_ms};
-	message_redact_keys(r->type, out.message);
 	r->delivery = r->type->start(c->state, &out, on_slice_done, r);
 	json_decref(out.message);
 	ensure(r->delivery); /* a type with repeat_ms always sends such messages */

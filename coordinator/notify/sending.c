@@ -4,10 +4,10 @@
 
 #include "coordinator/notify/channel_view.h"
 #include "coordinator/notify/pagers.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/url_keys.h"
 
 #include <stdlib.h>
 #include <utlist.h>
@@ -47,22 +47,19 @@ void claims_free(struct notify *n)
 		claim_free(claim);
 }
 
-/* A memo is written for the recipients. A receiver that needs repeats identifies an alert by its
- * monitor and labels; alerts/document.c has redacted that monitor if it could. */
-void message_redact_keys(const struct channel_type *type, json_t *message)
+/* A receiver that needs repeats identifies an alert by its monitor and labels, whose keys were
+ * hidden when the alert opened. */
+json_t *message_without_keys(const struct channel *c, json_t *take)
 {
-	static const char *const usual[] = {"memo", NULL}, *const identifying[] = {
-								   "monitor", "labels", NULL};
-
-	url_keys_redact_json(message, type->repeat_ms ? identifying : usual);
+	return shown_alerts(c->notify->registry, take, c->type->repeat_ms != 0);
 }
 
 /* The message that QUEUE sends: its head, or the bundle that it leads. FROM_MEMORY: the database
  * does not know of it yet. */
 static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_memory)
 {
+	queue->message = message_without_keys(queue->channel, queue->message);
 	channel_view_apply(queue->channel, queue->message);
-	message_redact_keys(queue->channel->type, queue->message);
 	if (from_memory)
 		json_object_set_new(queue->message, "from_memory", json_true());
 	return (struct outgoing){.key = queue->bundle ? queue->bundle->key : due_newest(queue)->key,

@@ -4,6 +4,7 @@
 #include "coordinator/registry/coverage.h"
 
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 
@@ -47,8 +48,8 @@ static void report(struct registry *r, const struct coverage *c, json_t *out)
 	json_t *names = json_array();
 
 	for (size_t i = 0; i < first.n; i++)
-		json_array_append_new(names,
-			json_sprintf("%s/%s", first.item[i]->organization, first.item[i]->name));
+		json_array_append_new(names, json_sprintf("%s/%s", first.item[i]->organization,
+						     shown_monitor(first.item[i])->name));
 	json_object_set_new(out, "covers", json_integer((json_int_t)n));
 	json_object_set_new(out, "covered", names);
 	if (!c->organization)
@@ -99,7 +100,7 @@ static const char *name_of(struct registry *r, const struct coverage *c, char *t
 	struct first first = {0};
 
 	(void)coverage_each_staged(r, &one, keep_first, &first);
-	return first.n > 0 ? first.item[0]->name : text;
+	return first.n > 0 ? shown_monitor(first.item[0])->name : text;
 }
 
 char *coverage_title(struct registry *r, const struct coverage *c)

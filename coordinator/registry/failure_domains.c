@@ -7,6 +7,7 @@
 
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/mem.h"
 #include "proto/base/nearest.h"
 
@@ -47,7 +48,7 @@ void registry_check_sets_remain(struct registry *r, const struct region *gone, s
 			if (!staged_supersedes(r, m) && !set_exists(r, set, m->organization))
 				problems_add(p, "name",
 					"monitor '%s' uses the set '%s', and '%s' is its last region; change the monitor first",
-					m->name, name, gone->name);
+					shown_monitor(m)->name, name, gone->name);
 		}
 		free(name);
 	}

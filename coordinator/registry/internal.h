@@ -29,7 +29,7 @@ struct registry {
 	struct registered *changed;  /* those with tenures, see former.h */
 	struct monitor_key *monitor_names;
 	struct monitor_key *monitor_externals;
-	struct monitor_key *monitor_forms;
+	struct monitor_key *monitor_forms, *monitor_shown_names;
 	struct shared_options *options;
 	struct referred *referred; /* see references.h */
 	struct owner *owners;      /* the organizations that have monitors */

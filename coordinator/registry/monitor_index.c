@@ -7,6 +7,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/names/names.h"
 
+#include "coordinator/registry/shown.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -89,6 +90,12 @@ static void remove_key(struct monitor_key **table, struct monitor_key **place)
 	*place = NULL;
 }
 
+/* NULL: the name of M has no key. */
+static const char *hidden_name(const struct monitor *m)
+{
+	return m->shown && strcmp(m->shown->name, m->name) != 0 ? m->shown->name : NULL;
+}
+
 void registry_index_monitor(struct registry *r, struct registered *entry)
 {
 	char *form = name_form(entry->m.name);
@@ -96,6 +103,7 @@ void registry_index_monitor(struct registry *r, struct registered *entry)
 	entry->key_name = add_key(&r->monitor_names, entry, entry->m.name);
 	entry->key_external = add_key(&r->monitor_externals, entry, entry->m.external_id);
 	entry->key_form = add_key(&r->monitor_forms, entry, form);
+	entry->key_shown = add_key(&r->monitor_shown_names, entry, hidden_name(&entry->m));
 	free(form);
 	count_owner(r, entry->m.organization, 1);
 }
@@ -105,6 +113,7 @@ void registry_unindex_monitor(struct registry *r, struct registered *entry)
 	remove_key(&r->monitor_names, &entry->key_name);
 	remove_key(&r->monitor_externals, &entry->key_external);
 	remove_key(&r->monitor_forms, &entry->key_form);
+	remove_key(&r->monitor_shown_names, &entry->key_shown);
 	count_owner(r, entry->m.organization, -1);
 }
 
@@ -154,7 +163,9 @@ static struct registered *by_either(struct registry *r, const char *organization
 {
 	struct registered *entry = by_external_id(r, organization, text);
 
-	return entry ? entry : by_name(r, organization, text);
+	if (!entry)
+		entry = by_name(r, organization, text);
+	return entry ? entry : find_in(r->monitor_shown_names, organization, text);
 }
 
 /* ---- within all of them */
@@ -222,6 +233,18 @@ struct registered *registry_monitor_find(struct registry *r, const char *scope, 
 	return entry ? entry : find_owned(r, scope, text);
 }
 
+bool registry_text_has_key(struct registry *r, const struct registered *entry, const char *text)
+{
+	if (!entry->m.shown)
+		return false;
+	char *form = name_form(text), *hidden = shown_finding(r, &entry->m, form ? form : text);
+	struct id id;
+
+	free(form);
+	free(hidden);
+	return hidden != NULL && id_parse(text, &id) == -1;
+}
+
 int registry_namesakes(
 	struct registry *r, const char *scope, const char *text, char *out, size_t room)
 {
@@ -230,7 +253,10 @@ int registry_namesakes(
 
 	out[0] = '\0';
 	for (const struct owner *o = r->owners; o; o = o->hh.next) {
-		if (!registry_sees(scope, o->name) || !by_either(r, o->name, text))
+		const struct registered *entry =
+			registry_sees(scope, o->name) ? by_either(r, o->name, text) : NULL;
+
+		if (!entry || registry_text_has_key(r, entry, text))
 			continue;
 		if (length < room)
 			length += (size_t)snprintf(out + length, room - length, "%s%s/%s",

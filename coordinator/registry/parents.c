@@ -15,7 +15,10 @@
 const struct registered *registry_parent(
 	struct registry *r, const struct monitor *m, const char *text)
 {
-	return registry_monitor_find(r, m->organization, text);
+	const struct registered *entry = registry_monitor_find(r, m->organization, text);
+
+	/* A reference is stored as it was typed, and the shown name changes with the keys. */
+	return entry && entry->key_shown && strstr(text, entry->m.shown->name) ? NULL : entry;
 }
 
 /* ---- parents as they would be after a plan */

@@ -7,6 +7,7 @@
 #include "coordinator/registry/internal.h"
 
 #include "coordinator/registry/pause.h"
+#include "coordinator/registry/shown.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -173,18 +174,20 @@ static void log_paused(const struct registered *entry, const struct pause *pause
 
 	if (pause->until_wall_ms != UNSET)
 		time_format(pause->until_wall_ms, until);
-	log_info("monitor.paused name=%s by=%s until=%s reason=%s", log_quote(entry->m.name),
-		log_quote(pause->by), until, log_quote(pause->reason));
+	log_info("monitor.paused name=%s by=%s until=%s reason=%s",
+		log_quote(shown_monitor(&entry->m)->name), log_quote(pause->by), until,
+		log_quote(pause->reason));
 }
 
 /* To be called when some pauses of ENTRY have ended. */
 static void notify_ended(struct registry *r, struct registered *entry, const char *by)
 {
 	if (registry_longest_pause(entry))
-		log_info("monitor.pause_ended name=%s by=%s", log_quote(entry->m.name),
-			log_quote(by));
+		log_info("monitor.pause_ended name=%s by=%s",
+			log_quote(shown_monitor(&entry->m)->name), log_quote(by));
 	else
-		log_info("monitor.resumed name=%s by=%s", log_quote(entry->m.name), log_quote(by));
+		log_info("monitor.resumed name=%s by=%s", log_quote(shown_monitor(&entry->m)->name),
+			log_quote(by));
 	registry_tell(r, CHANGED_MONITOR, entry);
 }
 

@@ -4,6 +4,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
 
+#include "coordinator/registry/shown.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
@@ -39,6 +40,7 @@ struct probe *registry_insert_probe(struct registry *r, struct probe *take)
 
 static void index_monitor(struct registry *r, struct registered *entry)
 {
+	shown_attach(r, &entry->m);
 	check_rates_change(&r->loads, &entry->m, 1);
 	uses_change(&r->uses, &entry->m, 1);
 	references_add(r, entry);
@@ -53,6 +55,7 @@ static void unindex_monitor(struct registry *r, struct registered *entry, bool k
 	references_remove(r, entry, keeps_organization);
 	json_object_clear(r->reports);
 	registry_unindex_monitor(r, entry);
+	shown_detach(&entry->m);
 }
 
 static void record_edit(struct registered *entry, const struct monitor *next)

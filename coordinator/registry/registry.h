@@ -89,8 +89,9 @@ struct registered {
 	UT_hash_handle hh;                              /* by id */
 	/* The lookup keys of monitor_index.c: "ORGANIZATION/NAME"; the same with the external_id (NULL:
 	 * there is none); and the same with the normalized name, for a name stored before names were
-	 * normalized (NULL: it is normalized). See names.h. */
-	struct monitor_key *key_name, *key_external, *key_form;
+	 * normalized (NULL: it is normalized), see names.h; and with the name as it is shown (NULL: it
+	 * has no key). */
+	struct monitor_key *key_name, *key_external, *key_form, *key_shown;
 };
 
 /*
@@ -203,8 +204,10 @@ struct registered *registry_monitor_by_name(
 	struct registry *r, const char *scope, const char *name);
 struct registered *registry_monitor_by_external_id(
 	struct registry *r, const char *scope, const char *external_id);
-/* Finds a monitor by user input: an id, an external_id, a name, or ORGANIZATION/NAME. */
+/* Finds a monitor by user input: an id, an external_id, a name, also as it is shown, or ORGANIZATION/NAME. */
 struct registered *registry_monitor_find(struct registry *r, const char *scope, const char *text);
+/* Whether TEXT, by which ENTRY was found, has one of its keys. */
+bool registry_text_has_key(struct registry *r, const struct registered *entry, const char *text);
 /* Counts the organizations of SCOPE that have a monitor matching TEXT. OUT lists the matches:
  * "acme/website, globex/website". */
 int registry_namesakes(

@@ -5,6 +5,7 @@
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/receivers/receivers.h"
 #include "coordinator/registry/references.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/calendar_event.h"
 #include "proto/base/clock.h"
 #include "quorate/duration.h"
@@ -74,7 +75,8 @@ static void list_heartbeat_zone(json_t *list, const struct monitor *m)
 	const char *why;
 
 	bool own = calendar_event_parse(m->target, &event, &why) == 0 && event.zone[0];
-	add_if_unknown(list, "monitor", m->name, own ? event.zone : m->expect->time_zone, AS_UTC);
+	add_if_unknown(list, "monitor", shown_monitor(m)->name,
+		own ? event.zone : m->expect->time_zone, AS_UTC);
 }
 
 static void list_receivers_zones(json_t *list, const struct receivers *rc)

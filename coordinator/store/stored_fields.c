@@ -7,6 +7,8 @@ const struct stored_field *stored_fields(void)
 {
 	// clang-format off
 	static const struct stored_field rows[] = {
+		{STORE_ALERT_KIND, "picture.public", SINCE_ANY},
+		{STORE_PICTURE, "public", SINCE_ANY},
 		{0},
 	};
 	// clang-format on

@@ -11,6 +11,7 @@
 #include "coordinator/core/outage/shared_fault.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/messages/outage_facts.h"
+#include "coordinator/registry/shown.h"
 #include "coordinator/verdicts/thresholds/agreements.h"
 #include "coordinator/verdicts/thresholds/baselines.h"
 #include "coordinator/verdicts/thresholds/certificates.h"
@@ -89,7 +90,7 @@ static void change_state(
 	wd->v->counts.transitions++;
 	wd->state_since_wall_ms = state_began_wall_ms(wd->w, action);
 	state_since_restore(wd, action->to);
-	log_info("monitor.state name=%s from=%s to=%s", log_quote(m->name),
+	log_info("monitor.state name=%s from=%s to=%s", log_quote(shown_monitor(m)->name),
 		monitor_state_names[action->from], monitor_state_names[action->to]);
 }
 
@@ -97,6 +98,7 @@ json_t *carry_out_labels_json(const struct monitor *m)
 {
 	json_t *labels = json_object();
 
+	m = shown_monitor(m);
 	for (size_t i = 0; i < m->labels.n; i++)
 		json_object_set_new(
 			labels, m->labels.item[i].name, json_string(m->labels.item[i].value));
@@ -243,6 +245,7 @@ static bool mass_flip_applies(const struct watch_action *action)
 /* The result of evidence_monitor(), plus the memo for the alert's recipients. */
 json_t *carry_out_monitor_json(const struct monitor *m)
 {
+	m = shown_monitor(m);
 	json_t *out = evidence_monitor(m);
 
 	if (m->memo)
@@ -469,8 +472,8 @@ struct alert_condition carry_out_get_subject_state(void *arg, const struct id *s
 	outage.distant = expiry_distant_kinds(wd);
 	return (struct alert_condition){.outage = outage,
 		.parent = parents_find_down_ancestor(wd),
-		.name = entry->m.name,
-		.memo = entry->m.memo,
+		.name = shown_monitor(&entry->m)->name,
+		.memo = shown_monitor(&entry->m)->memo,
 		.remind_ms = entry->m.alert.remind_ms != UNSET ? entry->m.alert.remind_ms : 0};
 }
 

@@ -6,6 +6,7 @@
  */
 #include "coordinator/core/outage/outage_times.h"
 #include "coordinator/registry/maintenance.h"
+#include "coordinator/registry/shown.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/shown_state.h"
 
@@ -118,7 +119,7 @@ void maintenance_now_update(struct watched_monitor *wd, const struct monitor *m)
 		wd->excused_from_ms = excused_from_ms(wd, mt);
 	wd->joined_window_wall_s = mt && wd->w->state == STATE_PENDING ? clock_wall_ms() / 1000 : 0;
 	list_maintained(wd, maintained);
-	log_info("monitor.maintenance name=%s is=%s", log_quote(m->name),
+	log_info("monitor.maintenance name=%s is=%s", log_quote(shown_monitor(m)->name),
 		maintained ? "begun" : "over");
 	verdicts_evaluate(wd);
 }

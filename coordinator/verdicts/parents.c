@@ -8,6 +8,7 @@
 #include "coordinator/core/parents.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/mutes.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/clock.h"
 
 /* ---- before and after an evaluation */
@@ -103,7 +104,8 @@ static void list_in_parent_alert(struct watched_monitor *wd)
 	if (!is_suppressed || wd->listed || !entry ||
 		find_blocking_parent(wd, &blocker) != BLOCK_PARENT)
 		return;
-	wd->listed = alerts_hold_back(wd->v->c->alerts, ALERT_DOWN, &blocker->id, entry->m.name);
+	wd->listed = alerts_hold_back(
+		wd->v->c->alerts, ALERT_DOWN, &blocker->id, shown_monitor(&entry->m)->name);
 }
 
 void parents_propagate(struct watched_monitor *wd, bool held_children, bool was_looking)
@@ -123,7 +125,7 @@ static json_t *describe_blocking_parent(
 	const struct watched_monitor *wd, const struct watched_monitor *blocker, bool down)
 {
 	const struct registered *entry = registry_monitor(wd->v->c->registry, &blocker->id);
-	const char *name = entry ? entry->m.name : "?";
+	const char *name = entry ? shown_monitor(&entry->m)->name : "?";
 	const char *case_id = alerts_case(wd->v->c->alerts, ALERT_DOWN, &blocker->id);
 	char since[TIME_TEXT_SIZE] = "";
 

@@ -69,7 +69,7 @@ static struct strings secret_origins(const char *target)
 /* Unlike a request, a page has its #fragment. The caller frees the result. NULL: see *WHY. */
 static char *page_url(const struct monitor *m, const char *base, const char *url, const char **why)
 {
-	char *filled = url_secrets_fill(m, url, percent_encode),
+	char *filled = url_secrets_fill(m, url, percent_encode_once),
 	     *plain = http_url_normalize(base, filled, why);
 	mem_free_secret(filled);
 	char *whole = plain != NULL ? mem_printf("%s%s", plain, url + strcspn(url, "#")) : NULL;

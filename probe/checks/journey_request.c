@@ -48,7 +48,8 @@ static enum reason make_url(struct journey_request *r, const struct monitor *m,
 	r->url_from_response = url_is_placeholder(step);
 	r->body_is_secret = step->json_secrets.n > 0 || step->body.secret != NULL ||
 			    has_secret_pair(&step->form);
-	char *url = url_secrets_fill(m, step->url != NULL ? step->url : target, percent_encode);
+	char *url =
+		url_secrets_fill(m, step->url != NULL ? step->url : target, percent_encode_once);
 	char *filled = journey_fill_url(values, url);
 	mem_free_secret(url);
 	if (filled == NULL)

@@ -10,9 +10,9 @@
 #include "probe/engine/unsupported.h"
 #include "probe/net/net.h"
 #include "proto/base/mem.h"
-#include "proto/base/url_keys.h"
 #include "proto/monitor/host_list.h"
 #include "proto/monitor/monitor.h"
+#include "proto/monitor/monitor_keys.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -69,8 +69,7 @@ struct job *job_new(struct monitor *take, int64_t assignment)
 	job->may_repeat = monitor_may_repeat_request(job->monitor);
 	job->check_bytes = (uint32_t)memory_of_check(job->monitor);
 	monitor_each_credential(job->monitor, "", note_credential, job);
-	job->has_secrets |=
-		job->monitor->target && url_keys_find(job->monitor->target, &(struct url_key){0});
+	job->has_secrets |= monitor_has_url_keys(job->monitor);
 	if (check_traits(job->monitor->type)->target == TARGET_HOST && job->monitor->target != NULL)
 		job->literal = net_literal_new(job->monitor->target);
 	if (monitor_has_other_hosts(job->monitor))

@@ -41,7 +41,7 @@ static struct seen_hash hash_without_secrets(const struct check *check, const ch
 	if (!check->job->has_secrets || n > REDACTED_MAX_BYTES || memchr(data, '\0', n) != NULL)
 		return hash_of(data, n);
 	char *text = mem_strndup(data, n);
-	redact_words(&text, check->monitor, &(struct strings){0});
+	redact_guessable(&text, check->monitor);
 	struct seen_hash hash = hash_of(text, strlen(text));
 	free(text);
 	return hash;

@@ -108,7 +108,7 @@ static void vlog(enum log_level level, int error, const char *format, va_list ar
 		return;
 	n = start = start_line(line, room, level);
 	n += (size_t)vsnprintf(line + n, room - n, format, args);
-	char *redacted = url_keys_redact(line + start);
+	char *redacted = url_keys_redact_queries(line + start);
 	if (redacted) {
 		size_t length =
 			start + (size_t)snprintf(line + start, room - start, "%s", redacted);

@@ -1,28 +1,48 @@
 // SPDX-License-Identifier: MIT
 /*
- * Keys in the query of a URL, such as "?api_key=…", wherever that URL stands in a text. Pure. The
- * replacement needs no escaping in JSON, HTML or CSV, so these can be redacted as they are.
+ * Which values in a URL are keys: that of a parameter with a known name, such as "?api_key=…", and
+ * any long value in the query or the path that looks random. This is the only test, for all
+ * programs. Pure. Callers limit the length of a text first.
  */
 #ifndef QUORATE_BASE_URL_KEYS_H
 #define QUORATE_BASE_URL_KEYS_H
 
 #include "proto/base/url.h"
 
-#include <jansson.h>
-
 #define URL_KEY_REDACTED "[redacted]"
 
+/* The parts point into the text that was searched, and are percent-encoded as they are there. */
 struct url_key {
-	const char *parameter; /* where its name begins */
-	struct url_part value;
+	struct url_part name;  /* absent in a path */
+	struct url_part value; /* absent before the first key has been found */
+	/* The end of `value`. A key that only its form marks may be the id of a product, so its
+	 * first four characters are shown. */
+	struct url_part hidden;
+	bool is_named;
 };
-/* Finds the first key in TEXT. A placeholder in {{…}} is none, nor is a redacted value. */
-bool url_keys_find(const char *text, struct url_key *out);
-/* TEXT with its keys redacted, which the caller frees; NULL: it has none. */
-char *url_keys_redact(const char *text);
-/* Redacts all strings in TREE, except below the members that the NULL-terminated KEPT names. */
-void url_keys_redact_json(json_t *tree, const char *const *kept);
-/* URL without the parameters that are keys. The caller frees it. */
+
+/*
+ * Advances KEY, which is zeroed at first, to the next key of URL. URL may be NULL, relative, or
+ * without a scheme. A value ends only at '&', '#' or, in the path, '/'. A value with a placeholder
+ * in {{…}} is no key, nor is a redacted one.
+ */
+bool url_keys_next(const char *url, struct url_key *key);
+bool url_keys_has_named(const char *url);
+/* Whether the N bytes at TEXT have a stretch that looks like a generated key or a hash. */
+bool url_keys_looks_random(const char *text, size_t n);
+
+/* Each returns a new string, or NULL if there is no key. */
+char *url_keys_redact(const char *url);
+/*
+ * Redacts the queries of the URLs in TEXT, such as a signed URL to which a site has redirected. The
+ * end of a URL has to be guessed there, so this is for machines' texts. It would break the links
+ * that people write.
+ */
+char *url_keys_redact_queries(const char *text);
+/* The same, but only where the URL is the same as OWN up to the query, with any scheme. */
+char *url_keys_redact_queries_of(const char *text, const char *own);
+
+/* URL without the parameters that are keys by their names. The caller frees it. */
 char *url_keys_omit(const char *url);
 
 #endif

@@ -87,11 +87,6 @@ void monitor_named_host(const struct monitor *m, char host[MONITOR_HOST_SIZE], i
 /* Whether a check of M uses TLS from the start, and so always sees a certificate. A redirect
  * from an http:// target may still lead to one later. */
 bool monitor_uses_tls(const struct monitor *m);
-/*
- * NAME, that of the monitor ID, with its keys redacted (url_keys.h), and a part of ID that tells it
- * from similar ones. The caller frees it. NULL: NAME has no key.
- */
-char *monitor_redacted_name(const char *name, const struct id *id);
 /* Whether M uses TLS, or a redirect or a step may lead to it. */
 bool monitor_may_see_certificate(const struct monitor *m);
 /*

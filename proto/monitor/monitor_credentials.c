@@ -8,6 +8,7 @@
 #include "proto/base/url_keys.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
+#include "proto/monitor/monitor_keys.h"
 #include "proto/monitor/url_secrets.h"
 
 #include <stdlib.h>
@@ -56,19 +57,19 @@ static void note_credential(void *found, const struct credential_place *at)
 static bool query_may_have_credentials(const char *url)
 {
 	static const char *const words[] = {"key", "token", "secret", "pass", "auth", "sig"};
-	struct url_key key;
 	const char *query = url ? strchr(url, '?') : NULL;
 
 	for (size_t i = 0; query && i < ARRAY_LEN(words); i++)
 		if (strcasestr(query, words[i]))
 			return true;
-	return query && url_keys_find(query, &key);
+	return false;
 }
 
 bool monitor_may_send_credentials(const struct monitor *m)
 {
 	const struct journey_step *steps = m->steps.item;
-	bool found = m->request->auth.user || query_may_have_credentials(m->target);
+	bool found = m->request->auth.user || monitor_has_url_keys(m) ||
+		     query_may_have_credentials(m->target);
 
 	for (size_t i = 0; i < m->steps.n; i++)
 		found |= steps[i].json || query_may_have_credentials(steps[i].url);
@@ -95,7 +96,7 @@ static void warn(void *arg, const struct credential_place *at)
 static void warn_of_url_key(
 	const char *url, const char *path, const char *member, struct problems *warnings)
 {
-	if (url && url_keys_find(url, &(struct url_key){0}))
+	if (url_keys_has_named(url))
 		problems_add_at(warnings, path, member,
 			"this URL has a credential in plain text; store it with 'quorate secret set NAME', and write {{secret:NAME}} in its place");
 }
@@ -115,13 +116,4 @@ void monitor_warn(const struct monitor *m, const char *path, struct problems *wa
 		warn_of_url_key(((const struct journey_step *)m->steps.item)[i].url, path, "steps",
 			warnings);
 	free(url);
-}
-
-char *monitor_redacted_name(const char *name, const struct id *id)
-{
-	char *out = url_keys_redact(name), text[ID_TEXT_SIZE];
-
-	if (out)
-		mem_append(&out, " (%s)", id_format(id, text) + ID_TEXT_SIZE - 1 - 8);
-	return out;
 }

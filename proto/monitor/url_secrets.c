@@ -36,7 +36,7 @@ static const struct pair *find_url_secret(const struct pairs *secrets, struct ur
 static void refuse_redacted_url(
 	const char *url, const char *path, const char *member, struct problems *problems)
 {
-	if (url && strstr(url, "=" URL_KEY_REDACTED))
+	if (url && strstr(url, URL_KEY_REDACTED))
 		problems_add_at(problems, path, member,
 			"has [redacted] in place of a key; accepted: the key, or {{secret:NAME}}");
 }

@@ -44,8 +44,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 		url_find_authority(text, SIZE_MAX) == url_after_scheme(text));
 	ensure(host_ends_in(text, text));
 	char *redacted = url_keys_redact(text), *name = url_keys_omit(text);
-	ensure(url_keys_find(text, &(struct url_key){0}) == (redacted != NULL));
-	ensure(!url_keys_find(name, &(struct url_key){0}));
+	ensure(url_keys_next(text, &(struct url_key){}) == (redacted != NULL));
+	ensure(strlen(name) <= strlen(text));
+	free(url_keys_redact_queries(text));
+	free(url_keys_redact_queries_of(text, name));
 	free(name);
 	free(redacted);
 	free(text);

@@ -165,7 +165,7 @@ static void credentials_become_secrets(void **state UNUSED)
 			 "\"hidden\"}]"),
 			"        secret: shop-x-subscription-key\n", "shop-x-subscription-key "},
 		{MONITOR(", \"headers\": [{\"name\": \"X-A\", \"value\": "
-			 "\"0123456789hidden0123456789\"}]"),
+			 "\"0a1b2c3d4ehidden5f6a7b8c9d\"}]"),
 			"        secret: shop-x-a\n", "shop-x-a "},
 		{MONITOR(", \"method\": \"POST\", \"requestBody\": \"user=a&password=hidden\""),
 			"    body:\n      secret: shop-body\n", "shop-body "},
@@ -182,14 +182,13 @@ static void credentials_become_secrets(void **state UNUSED)
 			"shop-authorization "},
 		{"{\"monitors\": [{\"name\": \"shop\", \"type\": \"external\", \"url\": "
 		 "\"http://a.example/?x=1&api_key=hidden&y=2#top\"}]}",
-			"  http: http://a.example/?x=1&api_key=PUT-THE-KEY-HERE&y=2\n  "
-			"enabled: false\n",
-			"the parameter 'api_key' is a credential"},
+			"  http: http://a.example/?x=1&api_key={{secret:shop-api-key}}&y=2\n",
+			"quorate secret set shop-api-key "},
 		{"{\"monitors\": [{\"name\": \"http://a:hidden@b/?token=hidden\", \"type\": "
 		 "\"external\", "
-		 "\"memo\": \"see https://u:hidden@wiki.example/x?sig=hidden, or ask\", \"url\": "
-		 "\"http://a.example/\"}]}",
-			"  memo: see https://wiki.example/x?sig=PUT-THE-KEY-HERE or ask\n",
+		 "\"memo\": \"see https://u:hidden@wiki.example/x?sig=theirs, http://a.example/?key=hidden\", \"url\": "
+		 "\"http://a.example/?key=hidden\"}]}",
+			"  memo: see https://wiki.example/x?sig=theirs, http://a.example/?key=[redacted]\n",
 			"memo -> memo (1)"},
 		{"{\"monitors\": [{\"name\": \"カート\", \"type\": \"external\", \"url\": "
 		 "\"http://a.example/\", \"headers\": [{\"name\": \"Cookie\", \"value\": "
@@ -212,13 +211,13 @@ static void other_values_stay_where_they_are(void **state UNUSED)
 {
 	struct ran r = import_text("mackerel",
 		"{\"monitors\": [{\"name\": \"shop\", \"type\": \"external\", \"url\": "
-		"\"http://a.example/?code=jp&key=name&id=7f9c2ba4-e88f-4d0b-9c1f-0e4d5f6a7b8c#a\", "
+		"\"http://a.example/?code=jp&sort_key=name&id=2024011500001234567890123#a\", "
 		"\"headers\": [{\"name\": \"X-Private\", \"value\": \"1\"}, {\"name\": "
 		"\"User-Agent\", "
 		"\"value\": \"0123456789abcdef0123456789\"}]}]}");
 	assert_contains(r.out,
 		"  http: "
-		"http://a.example/?code=jp&key=name&id=7f9c2ba4-e88f-4d0b-9c1f-0e4d5f6a7b8c\n"
+		"http://a.example/?code=jp&sort_key=name&id=2024011500001234567890123\n"
 		"  request:\n    headers:\n      X-Private: '1'\n      User-Agent: "
 		"0123456789abcdef0123456789\n");
 	assert_lacks(r.err, "quorate secret set");

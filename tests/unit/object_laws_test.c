@@ -292,7 +292,7 @@ static void applying_an_export_changes_nothing(void **state)
 {
 	struct world *w = *state;
 	struct id id = put(w, "acme", "first", NULL);
-	json_t *exported = registry_export(w->registry, NULL), *again;
+	json_t *exported = registry_export(w->registry, NULL, false), *again;
 	char *before = everything(w);
 
 	expect_result(apply(w, json_deep_copy(exported), (struct run){0}), "unchanged");
@@ -302,7 +302,7 @@ static void applying_an_export_changes_nothing(void **state)
 		must_remove(w, sample->type, &id);
 		expect_result(apply(w, json_deep_copy(exported), (struct run){0}), "create");
 	}
-	again = registry_export(w->registry, NULL);
+	again = registry_export(w->registry, NULL, false);
 	assert_true(json_equal(exported, again));
 	json_decref(exported);
 	json_decref(again);
@@ -372,7 +372,7 @@ static void prune_removes_what_its_source_has_lost(void **state)
 
 	expect_result(
 		apply(w, file_of("globex", 2, "first"), (struct run){.source = "other"}), "create");
-	kept = registry_export(w->registry, "globex");
+	kept = registry_export(w->registry, "globex", false);
 	expect_result(
 		apply(w, file_of("acme", 1, "first"), (struct run){.source = "mine"}), "create");
 	expect_result(apply(w, file_of("acme", 1, "first"),
@@ -383,10 +383,10 @@ static void prune_removes_what_its_source_has_lost(void **state)
 	restart(w);
 	expect_result(
 		apply(w, empty_file(), (struct run){.source = "mine", .prune = true}), "remove");
-	left = registry_export(w->registry, "acme");
+	left = registry_export(w->registry, "acme", false);
 	assert_int_equal(json_object_size(left), 0);
 	json_decref(left);
-	left = registry_export(w->registry, "globex");
+	left = registry_export(w->registry, "globex", false);
 	assert_true(json_equal(kept, left));
 	json_decref(kept);
 	json_decref(left);
@@ -401,7 +401,7 @@ static void files_of_another_organization_do_not_reach_it(void **state)
 	expect_result(
 		apply(w, file_of("acme", 1, "first"), (struct run){.source = "mine"}), "create");
 	before = everything(w);
-	exported = registry_export(w->registry, "globex");
+	exported = registry_export(w->registry, "globex", false);
 	assert_int_equal(json_object_size(exported), 0);
 	json_decref(exported);
 	assert_null(apply(w, file_of("acme", 1, "second"), (struct run){.scope = "globex"}));

@@ -74,6 +74,13 @@ static void test_the_ways_in_which_a_value_comes_back(void **state)
 			"{\"t\": \"[redacted]\"}"},
 		{TOKEN, "<p>s3cr3t-T0ken/with+&quot;odd&#34;&amp;&lt;signs&#x3e;</p>",
 			"<p>[redacted]</p>"},
+		/* several times over, and in base64 at each of its three offsets */
+		{"a+b/c=d", "?next=%3Fk%3Da%252Bb%252Fc%253Dd&x", "?next=%3Fk%3D[redacted]&x"},
+		{"a+b/c=d", "'a\\x252Bb&#37;2Fc\\u003dd'", "'[redacted]'"},
+		{"a%2Bb%2Fc%3Dd", "a+b/c=d", "[redacted]"},
+		{"hunter2hunter2", "aHVudGVyMmh1bnRlcjI=", "[redacted]cjI="},
+		{"hunter2hunter2", "Pmh1bnRlcjJodW50ZXIy", "Pmh1[redacted]"},
+		{"hunter2hunter2", "Pj5odW50ZXIyaHVudGVyMg", "Pj5[redacted]g"},
 		/* pieces: of six bytes or more anywhere, of three or more where the text ends */
 		{LONG, "it began with 0123456 and went on", "it began with [redacted] and went on"},
 		{LONG, "it ended with uvwxyz, you know", "it ended with [redacted], you know"},

@@ -9,7 +9,6 @@
 #include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/url_keys.h"
 
 #include <event2/buffer.h>
 #include <event2/bufferevent.h>
@@ -159,10 +158,15 @@ bool exchange_is_head(const struct exchange *rq)
 	return evhttp_request_get_command(rq->ev) == EVHTTP_REQ_HEAD;
 }
 
-/* Where no key is needed, a secret in the address may be the permission: that of a private status page, for example. */
+/* Where no key is needed, a secret in the address may be the permission: that of a private status page, for example. The name of a monitor may have a key of its URL. */
 static const char *path_to_log(const struct exchange *rq)
 {
-	return rq->route && rq->route->role < 0 ? rq->route->pattern : rq->r.path;
+	struct id id;
+	bool names_monitor = rq->route && strstr(rq->route->pattern, "{monitor}") &&
+			     rq->r.params[0] && id_parse(rq->r.params[0], &id) == -1;
+
+	return names_monitor || (rq->route && rq->route->role < 0) ? rq->route->pattern
+								   : rq->r.path;
 }
 
 void exchange_begin(struct exchange *rq, int status, const char *content_type)
@@ -213,33 +217,13 @@ static void send_body(
 	exchange_free(rq);
 }
 
-char *api_redact(const struct api_request *r, const char *text)
-{
-	return r->rights < ROLE_EDITOR ? url_keys_redact(text) : NULL;
-}
-
-/* Scripts and images have no keys. */
-static char *without_url_keys(const struct exchange *rq, const char *content_type, const char *text)
-{
-	bool is_document =
-		content_type && (strstr(content_type, "json") || strstr(content_type, "xml") ||
-					(strncmp(content_type, "text/", 5) == 0 &&
-						!strstr(content_type, "javascript")));
-
-	return is_document ? api_redact(&rq->r, text) : NULL;
-}
-
 void exchange_answer(struct exchange *rq, int status, const char *content_type, const char *text)
 {
 	struct evbuffer *body = evbuffer_new();
 
-	char *redacted = text ? without_url_keys(rq, content_type, text) : NULL;
-
 	ensure(body);
-	text = redacted ? redacted : text;
 	if (text)
 		evbuffer_add(body, text, strlen(text));
-	free(redacted);
 	send_body(rq, status, content_type, body);
 }
 
@@ -248,20 +232,11 @@ static void free_part(const void *data, size_t size UNUSED, void *arg UNUSED)
 	free((void *)(uintptr_t)data);
 }
 
-void exchange_add(
-	const struct exchange *rq, const char *content_type, struct evbuffer *to, struct buf *part)
+void exchange_add(struct evbuffer *to, struct buf *part)
 {
 	size_t size = part->size_bytes;
-	bool is_compressed =
-		evhttp_find_header(evhttp_request_get_output_headers(rq->ev), "Content-Encoding");
 	char *text = buf_take(part);
-	char *redacted = is_compressed ? NULL : without_url_keys(rq, content_type, text);
 
-	if (redacted) {
-		free(text);
-		text = redacted;
-		size = strlen(text);
-	}
 	ensure(evbuffer_add_reference(to, text, size, free_part, NULL) == 0);
 }
 
@@ -272,7 +247,7 @@ void api_reply_parts(
 
 	ensure(body);
 	for (size_t i = 0; i < n; i++)
-		exchange_add(exchange_of(r), content_type, body, &parts[i]);
+		exchange_add(body, &parts[i]);
 	send_body(exchange_of(r), status, content_type, body);
 }
 

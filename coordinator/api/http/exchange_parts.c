@@ -29,7 +29,7 @@ void api_reply_part(struct api_request *r, const char *content_type, struct buf 
 	ensure(chunk);
 	if (!rq->in_parts)
 		begin(rq, content_type);
-	exchange_add(rq, content_type, chunk, part);
+	exchange_add(chunk, part);
 	evhttp_send_reply_chunk(rq->ev, chunk);
 	evbuffer_free(chunk);
 	if (rq->conn)

@@ -5,7 +5,6 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/url_keys.h"
 
 #include <event2/buffer.h>
 #include <event2/bufferevent.h>
@@ -122,9 +121,7 @@ int api_stream_event(struct api_stream *s, int64_t id, const char *type, const c
 		return -1;
 	if (id != 0)
 		snprintf(number, sizeof(number), "id: %" PRId64 "\n", id);
-	char *redacted = s->access.rights < ROLE_EDITOR ? url_keys_redact(data) : NULL;
-	text = mem_printf("%sevent: %s\ndata: %s\n\n", number, type, redacted ? redacted : data);
-	free(redacted);
+	text = mem_printf("%sevent: %s\ndata: %s\n\n", number, type, data);
 	stream_send(s, text, strlen(text));
 	free(text);
 	return 0;

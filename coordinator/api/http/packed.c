@@ -24,27 +24,16 @@ bool packed_is_accepted(const struct api_request *r)
 	return false;
 }
 
-void packed_compress(struct gzip *gzip, const struct api_request *r, const char *text)
-{
-	char *redacted = api_redact(r, text);
-
-	if (redacted)
-		text = redacted;
-	gzip_add(gzip, text, strlen(text));
-	free(redacted);
-}
-
 void packed_begin(struct packed *p, const struct api_request *r)
 {
 	p->gzip = packed_is_accepted(r) ? gzip_new() : NULL;
-	p->r = r;
 	buf_init(&p->text, ANSWER_MAX);
 }
 
 void packed_add(struct packed *p, const char *text)
 {
 	if (p->gzip)
-		packed_compress(p->gzip, p->r, text);
+		gzip_add(p->gzip, text, strlen(text));
 	else
 		ensure(buf_add(&p->text, text, strlen(text)) == 0);
 	p->in_list = false;

@@ -9,7 +9,6 @@
 #include "proto/base/buf.h"
 
 struct packed {
-	const struct api_request *r;
 	struct gzip *gzip; /* NULL: the client does not accept gzip */
 	struct buf text;   /* what was written, unless it is compressed */
 	bool in_list;      /* the next entry needs a comma before it */
@@ -17,8 +16,6 @@ struct packed {
 
 /* Whether the header Accept-Encoding has gzip, and does not forbid it with q=0. */
 bool packed_is_accepted(const struct api_request *r);
-/* Adds TEXT to GZIP, without what R's key may not read. No URL may continue in the next text. */
-void packed_compress(struct gzip *gzip, const struct api_request *r, const char *text);
 void packed_begin(struct packed *p, const struct api_request *r);
 void packed_add(struct packed *p, const char *text);
 /* Adds TEXT as an entry of a list. Any packed_add() ends the list. */

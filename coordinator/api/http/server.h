@@ -177,8 +177,7 @@ void exchange_send_json(struct api_request *r, int status, const char *content_t
 /* Sets the response headers, except for the length. */
 void exchange_begin(struct exchange *rq, int status, const char *content_type);
 /* Moves PART to the end of TO, without a copy. */
-void exchange_add(
-	const struct exchange *rq, const char *content_type, struct evbuffer *to, struct buf *part);
+void exchange_add(struct evbuffer *to, struct buf *part);
 /* From now on RQ's evhttp request belongs to evhttp. */
 void exchange_leave(struct exchange *rq);
 /* The request is complete: passes it to its handler. */

@@ -2,6 +2,7 @@
 /* The metrics about each monitor, and about each of its probes. */
 #include "coordinator/api/metrics/scrape.h"
 
+#include "coordinator/api/hidden_keys.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/monitor/monitor.h"
@@ -69,11 +70,8 @@ static void add_own_label(struct scrape *s, const struct pair *pair)
  * and its CHOSEN labels. */
 static void begin_identity(struct scrape *s, const struct monitor *m, const struct strings *chosen)
 {
-	char *redacted = monitor_redacted_name(m->name, &m->id);
-
 	begin_labels(s, 0);
-	add_label(s, "monitor=\"", redacted ? redacted : m->name);
-	free(redacted);
+	add_label(s, "monitor=\"", m->name);
 	if (strcmp(m->organization, ORGANIZATION_DEFAULT) != 0)
 		add_label(s, ",organization=\"", m->organization);
 	for (size_t i = 0; i < chosen->n; i++)
@@ -276,12 +274,12 @@ void metrics_add_monitor(struct scrape *s, const struct monitor *m)
 	int64_t since_wall_ms;
 	enum monitor_state now = verdicts_state(c->verdicts, &m->id, &since_wall_ms);
 
-	begin_identity(s, m, &c->conf.metrics.labels);
+	begin_identity(s, shown_monitor(m), &c->conf.metrics.labels);
 	struct subject subject = {s, m, labels_bytes(s)};
 
 	add_label(s, ",service=\"", m->service ? m->service : "");
 	for (size_t i = 0; i < m->labels.n; i++)
-		add_own_label(s, &m->labels.item[i]);
+		add_own_label(s, &shown_monitor(m)->labels.item[i]);
 	add_value(s, FAMILY_INFO, "", 1);
 	begin_labels(s, subject.identity_bytes);
 	add_label(s, ",type=\"", check_kind_names[m->type]);

@@ -235,7 +235,7 @@ static struct buf *encode(struct scrape *s)
 {
 	if (!s->gzip)
 		return &s->out;
-	packed_compress(s->gzip, s->r, buf_text(&s->out));
+	gzip_add(s->gzip, buf_text(&s->out), s->out.size_bytes);
 	buf_reset(&s->out);
 	return gzip_output(s->gzip);
 }

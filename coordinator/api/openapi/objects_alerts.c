@@ -201,7 +201,8 @@ OBJECT(paths) = {
 	{"finding", "path_finding", "reached: pings of the failing probe reach the target. common: last_common is the last router on both. apart: they have none in common. silent: no router responds to the failing probe. unclear: the paths are inconclusive."},
 	{"last_common", "text|null", NULL}, {"words", "text", NULL},
 	END};
-OBJECT(picture) = {{"probe?", "text", NULL}, {"region", "text", NULL}, {"taken_at", "time", "By the probe's clock."}, END};
+OBJECT(picture) = {{"probe?", "text", NULL}, {"region", "text", NULL}, {"taken_at", "time", "By the probe's clock."},
+	{"public?", "boolean", "Present if the check sent no credentials. Only then does the page of the Acknowledge link show the screenshot."}, END};
 OBJECT(expiring_certificate) = {
 	{"fingerprint", "text", "Identifies it by its names, issuer and expiry. This is not its SHA-256 fingerprint."},
 	{"name?", "text", "Its first alternative name, or its subject."},

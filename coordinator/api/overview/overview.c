@@ -5,6 +5,7 @@
  * ten thousand monitors asks for little.
  */
 #include "coordinator/api/handlers.h"
+#include "coordinator/api/hidden_keys.h"
 #include "coordinator/api/http/packed.h"
 #include "coordinator/api/overview/attention.h"
 #include "coordinator/api/overview/row.h"
@@ -20,6 +21,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 
 #include <stdlib.h>
@@ -69,7 +71,7 @@ static void add_monitor(struct overview *o, const struct monitor *m)
 
 	if (!registry_sees(o->r->scope, m->organization))
 		return;
-	row.m = m;
+	row.m = api_monitor(o->r, m);
 	row.state = verdicts_state(verdicts, &m->id, &row.since_wall_ms);
 	row.label = verdicts_label(verdicts, m, row.state);
 	row.regions.n = 0;
@@ -169,7 +171,7 @@ static void add_alert(struct overview *o, const struct id *id)
 {
 	char text[ID_TEXT_SIZE];
 	const struct alert *alert = alerts_get(o->r->coordinator->alerts, id_format(id, text));
-	json_t *seen = alert ? shown(o->r->scope, *alert) : NULL;
+	json_t *seen = alert ? api_about_alerts(o->r, shown(o->r->scope, *alert)) : NULL;
 
 	if (!seen)
 		return;
@@ -185,9 +187,11 @@ static bool write_attention(void *arg)
 {
 	struct overview *o = arg;
 	json_t *next = attention_next(&o->attention, o->r->coordinator->verdicts, o->r->scope);
+	struct id id;
 
 	if (next) {
-		packed_add_json(&o->packed, next);
+		ensure(id_parse(member_text(next, "monitor"), &id) == 0);
+		packed_add_json(&o->packed, api_about_monitor(o->r, &id, next));
 		return true;
 	}
 	packed_add(&o->packed, "],\"incidents\":");

@@ -9,6 +9,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/region_trouble.h"
 #include "coordinator/registry/object.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -234,8 +235,8 @@ static void count_monitor(struct survey *s, const struct monitor *m)
 		region->failing += r->verdict == VERDICT_DOWN;
 		if (r->region == only_in && region->facts.failing_only_here++ < LISTED_MAX)
 			json_array_append_new(region->only_here,
-				json_pack("{s:o, s:s, s:s}", "id", json_id(&m->id), "name", m->name,
-					"organization", m->organization));
+				json_pack("{s:o, s:s, s:s}", "id", json_id(&m->id), "name",
+					shown_monitor(m)->name, "organization", m->organization));
 		if (r->response_us != UNSET && m->interval_ms <= SAMPLED_INTERVAL_MAX_MS)
 			offer_to_sample(region, &m->id);
 	}

@@ -11,6 +11,7 @@
 #include "coordinator/api/pages/picture.h"
 #include "coordinator/registry/access/secret_urls.h"
 #include "coordinator/registry/receivers/people_names.h"
+#include "coordinator/registry/shown.h"
 #include "proto/alert_view.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -71,6 +72,13 @@ static void reply_html(struct api_request *r, struct ack_page *page)
 		api_refuse(r, 404, "not-found", "there is no such link, or it has expired");
 		return;
 	}
+	json_t *alert = shown_alerts(r->coordinator->registry,
+		       json_incref((json_t *)(uintptr_t)page->alert), false),
+	       *list = shown_alerts(r->coordinator->registry,
+		       json_incref((json_t *)(uintptr_t)page->list), false);
+
+	page->alert = alert;
+	page->list = list;
 	page->language = api_prefers_japanese(r) ? NOTIFICATION_JAPANESE : NOTIFICATION_ENGLISH;
 	page->registry = r->coordinator->registry;
 	page->causes = page->not_stored ? wants_causes(r) : offers_causes(r);
@@ -81,6 +89,8 @@ static void reply_html(struct api_request *r, struct ack_page *page)
 	api_set_header(r, "Referrer-Policy", "no-referrer");
 	api_reply_text(r, status, "text/html; charset=utf-8", html);
 	free(html);
+	json_decref(alert);
+	json_decref(list);
 }
 
 /* See `other_case` of the page. A monitor that has moved to another organization is no business of
@@ -282,7 +292,7 @@ static void handle_ack_picture(struct api_request *r)
 	json_t *alert = find_alert(r, r->params[1]);
 	if (strcmp(r->params[1], value_text(details_of(r), "alert", "")) == 0 ||
 		(alert && is_about(r, value_text(alert, "case", ""))))
-		reply_alert_picture(r, r->params[1]);
+		reply_alert_picture(r, r->params[1], true);
 	else
 		reply_page(r, NULL);
 	json_decref(alert);

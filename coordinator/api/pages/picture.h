@@ -5,8 +5,8 @@
 
 #include "coordinator/api/api.h"
 
-/* Responds with the screenshot of the alert with this ID, which the caller may see. Replaces the
- * context of R. */
-void reply_alert_picture(struct api_request *r, const char *id);
+/* Responds with the screenshot of the alert with this ID, which the caller may see. ONLY_PUBLIC is
+ * for callers without a login. Replaces the context of R. */
+void reply_alert_picture(struct api_request *r, const char *id, bool only_public);
 
 #endif

@@ -4,6 +4,7 @@
 #include "coordinator/api/warnings/internal.h"
 
 #include "coordinator/registry/receivers/customer_routes.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -58,7 +59,7 @@ static void note_first_route(struct review *v, const struct reach_loss *loss)
 		f->channels = json_object();
 		HASH_ADD_STR(v->first_routes, organization, f);
 	}
-	name_list_add(&f->monitors, loss->monitor->name);
+	name_list_add(&f->monitors, shown_monitor(loss->monitor)->name);
 	json_object_update(f->channels, (json_t *)(uintptr_t)loss->lost_channels);
 }
 

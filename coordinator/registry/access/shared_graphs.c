@@ -3,6 +3,7 @@
 
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/shown.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -48,6 +49,8 @@ void shared_graph_hide_target(struct shared_graph *g, const struct monitor *m)
 
 	if (is_url && is_derived && host[0])
 		mem_set(&g->title, host);
+	else if (text_same(g->title, m->name))
+		mem_set(&g->title, shown_monitor(m)->name);
 	free(host);
 }
 

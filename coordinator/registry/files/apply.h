@@ -46,8 +46,8 @@ void apply_warn_of_takeover(json_t *result);
 /*
  * The lists that are not empty, with the objects that SCOPE owns; a new reference. Monitors are
  * referred to by name. State that people add while they operate is left out, such as notices,
- * unless it decides who is on call.
+ * unless it decides who is on call. With HIDES_KEYS, the names are those of shown_monitor().
  */
-json_t *registry_export(struct registry *r, const char *scope);
+json_t *registry_export(struct registry *r, const char *scope, bool hides_keys);
 
 #endif

@@ -6,6 +6,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers/receivers.h"
 
+#include "coordinator/registry/shown.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -17,10 +18,11 @@
 
 /* The text that means ENTRY within ORGANIZATION (NULL: within all); NULL if only its id does. A new
  * reference. */
-static json_t *monitor_reference(
-	struct registry *r, const struct registered *entry, const char *organization)
+static json_t *monitor_reference(struct registry *r, const struct registered *entry,
+	const char *organization, bool hides_keys)
 {
-	const char *texts[] = {entry->m.name, entry->m.external_id};
+	const struct monitor *m = hides_keys ? shown_monitor(&entry->m) : &entry->m;
+	const char *texts[] = {m->name, m->external_id};
 
 	for (size_t i = 0; i < ARRAY_LEN(texts) && texts[i]; i++) {
 		json_t *text = organization
@@ -36,7 +38,8 @@ static json_t *monitor_reference(
 
 /* The id of a removed monitor stays: without it, the list might become empty, and so mean the whole
  * organization. */
-static void name_monitors(struct registry *r, json_t *ids, const char *organization)
+static void name_monitors(
+	struct registry *r, json_t *ids, const char *organization, bool hides_keys)
 {
 	json_t *text;
 	size_t i;
@@ -46,7 +49,7 @@ static void name_monitors(struct registry *r, json_t *ids, const char *organizat
 		const struct registered *entry = id_parse(json_string_value(text), &id) == 0
 							 ? registry_monitor(r, &id)
 							 : NULL;
-		json_t *name = entry ? monitor_reference(r, entry, organization) : NULL;
+		json_t *name = entry ? monitor_reference(r, entry, organization, hides_keys) : NULL;
 
 		if (name)
 			json_array_set_new(ids, i, name);
@@ -54,8 +57,8 @@ static void name_monitors(struct registry *r, json_t *ids, const char *organizat
 }
 
 /* Turns DOCUMENT, which SCHEMA describes, into the form that a file has. */
-static void to_written(
-	struct registry *r, const struct schema *schema, json_t *document, const char *organization)
+static void to_written(struct registry *r, const struct schema *schema, json_t *document,
+	const char *organization, bool hides_keys)
 {
 	json_t *item;
 	size_t i;
@@ -66,14 +69,14 @@ static void to_written(
 		if (f->flags & FIELD_READONLY)
 			json_object_del(document, f->name);
 		else if (f->type == FIELD_STRINGS && strcmp(f->name, "monitors") == 0)
-			name_monitors(r, value, organization);
+			name_monitors(r, value, organization, hides_keys);
 		else if (f->names == coverage_match_names)
 			coverage_state_match(document);
 		else if (f->type == FIELD_OBJECT)
-			to_written(r, f->sub, value, organization);
+			to_written(r, f->sub, value, organization, hides_keys);
 		else if (f->type == FIELD_LIST)
 			json_array_foreach (value, i, item)
-				to_written(r, f->sub, item, organization);
+				to_written(r, f->sub, item, organization, hides_keys);
 	}
 }
 
@@ -119,12 +122,12 @@ static void state_missing_zone(struct registry *r, json_t *document)
 		json_object_set_new(document, "time_zone", json_string(""));
 }
 
-static void add_object(
-	struct registry *r, json_t *lists, const struct object_type *type, const void *object)
+static void add_object(struct registry *r, json_t *lists, const struct object_type *type,
+	const void *object, bool hides_keys)
 {
 	json_t *document = schema_encode(type->schema, SCHEMA_REDACT, object);
 
-	to_written(r, type->schema, document, object_owner(type, object));
+	to_written(r, type->schema, document, object_owner(type, object), hides_keys);
 	if (type->coverage)
 		coverage_state_owner(document);
 	if (type == &organization_type)
@@ -196,7 +199,7 @@ static void declare_owners(struct registry *r, json_t *lists, json_t *owners, co
 				json_pack("{s:s, s:b}", "name", name, "registered", false));
 }
 
-json_t *registry_export(struct registry *r, const char *scope)
+json_t *registry_export(struct registry *r, const char *scope, bool hides_keys)
 {
 	json_t *lists = json_object(), *owners = json_object(), *list;
 	const char *name;
@@ -210,7 +213,7 @@ json_t *registry_export(struct registry *r, const char *scope)
 			if (!object_is_owned(type, object, scope) ||
 				(type->is_over && type->is_over(object, NULL)))
 				continue;
-			add_object(r, lists, type, object);
+			add_object(r, lists, type, object, hides_keys);
 			(void)add_owner(owners, object_owner(type, object));
 		}
 	}

@@ -4,6 +4,7 @@
 #include "coordinator/registry/names/choices.h"
 
 #include "coordinator/registry/names/names.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -174,7 +175,7 @@ bool choices_step(struct choices *c)
 		return false;
 	c->last = entry->m.id;
 	if (registry_sees(scope, entry->m.organization))
-		q->kind->propose_of(c, q, &entry->m);
+		q->kind->propose_of(c, q, q->hides_keys ? shown_monitor(&entry->m) : &entry->m);
 	return true;
 }
 

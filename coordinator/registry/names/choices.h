@@ -45,6 +45,7 @@ struct choice_query {
 	const char *organization; /* of the object that has the field; NULL: it names none */
 	const char *object;       /* the name or id of that object; NULL: it is new */
 	const char *search;       /* words that a choice has to contain; may be NULL */
+	bool hides_keys;          /* monitors are offered as shown_monitor() has them */
 	size_t limit;
 	const void *arg; /* for a kind that is defined outside of the registry */
 };

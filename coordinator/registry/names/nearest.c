@@ -2,6 +2,7 @@
 /* Suggests the most similar existing name for one that was not found. */
 #include "coordinator/registry/internal.h"
 
+#include "coordinator/registry/shown.h"
 #include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 
@@ -33,7 +34,8 @@ const char *registry_nearest(
 	for (const void *object = NULL;
 		n < AMONG_MAX && (object = next_candidate(r, *type, scope, object));)
 		if (object_is_visible(*type, object, scope))
-			names[n++] = object_name(*type, object);
+			names[n++] = *type == &monitor_type ? shown_monitor(object)->name
+							    : object_name(*type, object);
 	if (r->entered)
 		r->entered->n_hint_names += n;
 	near = nearest_name(name, names, n);

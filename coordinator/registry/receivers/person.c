@@ -4,6 +4,7 @@
 #include "coordinator/registry/files/leftovers.h"
 #include "coordinator/registry/internal.h"
 
+#include "coordinator/registry/shown.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -54,7 +55,7 @@ json_t *registry_person(struct registry *r, const char *person)
 	leftovers_each(r, mention, &search, NULL);
 	for (const struct registered *e = r->monitors; e; e = e->hh.next)
 		if (pauses_have_author(e, person))
-			add(out, "paused the monitor", e->m.name);
+			add(out, "paused the monitor", shown_monitor(&e->m)->name);
 	return out;
 }
 

@@ -2,6 +2,7 @@
 #include "coordinator/registry/reporting/former.h"
 
 #include "coordinator/registry/organizations/past.h"
+#include "coordinator/registry/shown.h"
 #include "coordinator/store/ledger.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -38,7 +39,7 @@ int former_decode(struct registry *r, const json_t *document, struct former_moni
 struct former_monitor former_of(const struct registered *entry)
 {
 	return (struct former_monitor){.organization = entry->m.organization,
-		.name = entry->m.name,
+		.name = shown_monitor(&entry->m)->name,
 		.service = entry->m.service,
 		.labels = entry->m.labels,
 		.tenures = entry->tenures};

@@ -4,10 +4,12 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/names/names.h"
 #include "coordinator/registry/names/referrers.h"
+#include "coordinator/registry/shown.h"
 #include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 /* The row with which objects of TYPE name monitors, or NULL. */
@@ -52,12 +54,16 @@ static void set_name(struct registry *r, const struct id *id, const char *name)
 
 void listings_note_removal(struct registry *r, const struct monitor *m)
 {
-	set_name(r, &m->id, m->name);
+	set_name(r, &m->id, shown_monitor(m)->name);
 }
 
 static void load_name(void *arg, const struct id *id, const json_t *document)
 {
-	set_name(arg, id, member_text(document, "name"));
+	const char *name = member_text(document, "name");
+	char *hidden = name ? shown_former_name(name) : NULL;
+
+	set_name(arg, id, hidden ? hidden : name);
+	free(hidden);
 }
 
 int listings_load(struct registry *r)
@@ -130,7 +136,7 @@ static bool is_former(const struct walk *w, const char *id, const char **name)
 		*name = NULL;
 		return true;
 	}
-	*name = entry ? entry->m.name : member_text(w->registry->listed, id);
+	*name = entry ? shown_monitor(&entry->m)->name : member_text(w->registry->listed, id);
 	return !staged_has_monitor(w->registry, id);
 }
 

@@ -3,6 +3,7 @@
 #include "coordinator/registry/reporting/former.h"
 #include "coordinator/registry/internal.h"
 
+#include "coordinator/registry/shown.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -153,7 +154,7 @@ struct tenure *tenure_end(
 		return NULL;
 	struct tenure ended = {.id = id_new(),
 		.monitor = old->id,
-		.name = old->name,
+		.name = shown_monitor(old)->name,
 		.service = old->service,
 		.labels = old->labels,
 		.until_wall_ms = clock_wall_ms()};

@@ -8,6 +8,7 @@
 
 #include "coordinator/core/availability/hindsight.h"
 #include "coordinator/core/outage/outage_times.h"
+#include "coordinator/registry/shown.h"
 #include "coordinator/store/ledger.h"
 #include "proto/base/clock.h"
 #include "proto/base/grow.h"
@@ -235,7 +236,7 @@ static void finish_backfill(struct backfill *b, const json_t *rows)
 	else
 		log_warning(
 			"ledger.backfill name=%s detail=\"too many changes of state; buffered results are not entered\"",
-			log_quote(b->wd->entry->m.name));
+			log_quote(shown_monitor(&b->wd->entry->m)->name));
 	b->deadline_ms = 0;
 	timer_set(&b->timer, watch_heard_all(b->wd->w, clock_now_ms()) ? 0 : MISSING_VOTER_WAIT_MS);
 }

@@ -2,6 +2,7 @@
 #include "coordinator/verdicts/outage/second_opinions.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/shown.h"
 #include "coordinator/verdicts/probes/browser_load.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
@@ -234,8 +235,9 @@ static void record_opinion(struct watched_monitor *wd, int64_t first_round,
 	enum opinion_state state = second_opinion_state(wd->w, i, now_ms);
 	mem_set(&opinions_of(wd)->detail[i], result->detail);
 	wd->v->counts.overruling_opinions += state == OPINION_OVERRULES;
-	log_info("monitor.second_opinion name=%s probe=%s state=%s", log_quote(wd->entry->m.name),
-		log_quote(probe->name), opinion_state_names[state]);
+	log_info("monitor.second_opinion name=%s probe=%s state=%s",
+		log_quote(shown_monitor(&wd->entry->m)->name), log_quote(probe->name),
+		opinion_state_names[state]);
 	verdicts_evaluate(wd);
 }
 

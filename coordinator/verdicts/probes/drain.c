@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/verdicts/probes/drain.h"
 
+#include "coordinator/registry/shown.h"
 #include "coordinator/verdicts/internal.h"
 #include "proto/base/clock.h"
 
@@ -28,7 +29,8 @@ static void add_affected_monitor(json_t *loss, const struct monitor *m)
 
 	json_integer_set(count, json_integer_value(count) + 1);
 	if (json_array_size(names) < NAMED_MAX)
-		json_array_append_new(names, json_sprintf("%s/%s", m->organization, m->name));
+		json_array_append_new(
+			names, json_sprintf("%s/%s", m->organization, shown_monitor(m)->name));
 }
 
 void drain_list_affected_monitors(struct verdicts *v, const uint32_t *keys, size_t n, json_t *out)

@@ -8,6 +8,7 @@
 #include "coordinator/core/tolerance.h"
 #include "coordinator/core/outage/unjudged.h"
 #include "coordinator/registry/access/enrolment.h"
+#include "coordinator/registry/shown.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/outage/second_opinions.h"
 
@@ -52,7 +53,7 @@ static void add_monitor_name(json_t **names, int *n, const struct monitor *m)
 	if (!*names)
 		*names = json_array();
 	if ((*n)++ < LISTED_MAX)
-		json_array_append_new(*names, json_string(m->name));
+		json_array_append_new(*names, json_string(shown_monitor(m)->name));
 }
 
 static void gather_participation(struct probe_record *s, const struct watched_monitor *wd, int i)

@@ -6,6 +6,7 @@
  */
 #include "coordinator/verdicts/internal.h"
 
+#include "coordinator/registry/shown.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -157,7 +158,7 @@ void unproven_gather(const struct watched_monitor *wd)
 	if (!list->names)
 		list->names = json_array();
 	if (list->n++ < LISTED_MAX)
-		json_array_append_new(list->names, json_string(wd->entry->m.name));
+		json_array_append_new(list->names, json_string(shown_monitor(&wd->entry->m)->name));
 	list->sum += id_hash(&wd->id);
 }
 

@@ -11,6 +11,7 @@
  */
 #include "coordinator/verdicts/internal.h"
 
+#include "coordinator/registry/shown.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -148,7 +149,8 @@ static bool is_time_to_retry(struct watched_monitor *wd, int64_t now_ms)
 static void add_unreachable(struct watched_monitor *wd, uint32_t key, int64_t now_ms)
 {
 	log_info("probe.unreachable name=%s monitor=%s",
-		log_quote(verdicts_voter(wd->v, key)->name), log_quote(wd->entry->m.name));
+		log_quote(verdicts_voter(wd->v, key)->name),
+		log_quote(shown_monitor(&wd->entry->m)->name));
 	if (wd->n_unreachable == 0) {
 		wd->unreachable_since_ms = now_ms;
 		wd->refusal.is_known = false;

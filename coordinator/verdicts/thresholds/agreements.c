@@ -8,6 +8,7 @@
 
 #include "coordinator/alerts/cause_end.h"
 #include "coordinator/explain/agreement_words.h"
+#include "coordinator/registry/shown.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
@@ -74,7 +75,7 @@ static void accept_value(struct verdicts *v, struct comparison *c, json_t *value
 	c->a.accepted = seen_hash_in(value);
 	store_accepted(v, c);
 	log_info("monitor.accepted name=%s hash=%s",
-		log_quote(registry_monitor(v->c->registry, &c->id)->m.name),
+		log_quote(shown_monitor(&registry_monitor(v->c->registry, &c->id)->m)->name),
 		member_text(value, "hash"));
 }
 

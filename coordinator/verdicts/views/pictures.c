@@ -32,6 +32,7 @@ struct picture_request {
 	uint32_t probe[PROBES_MAX]; /* keys of the probes, in the order of asking */
 	int n, asked;
 	int64_t until_ms;
+	bool is_public; /* the monitor had no credentials when its alert opened */
 	struct timer next_probe;
 	struct picture_request *prev, *next;
 };
@@ -78,7 +79,10 @@ void verdicts_picture(struct verdicts *v, const struct probe *probe, const struc
 		i++;
 	if (!q || i == q->asked)
 		return;
-	if (alerts_add_picture(v->c->alerts, &q->order.monitor, probe, picture))
+	const struct registered *entry = registry_monitor(v->c->registry, &q->order.monitor);
+	bool is_public = q->is_public && entry && !monitor_may_send_credentials(&entry->m);
+
+	if (alerts_add_picture(v->c->alerts, &q->order.monitor, probe, picture, is_public))
 		forget(q);
 	else if (i == q->asked - 1)
 		ask_next_probe(q);
@@ -132,6 +136,7 @@ static struct picture_request *request_new(
 
 	*q = (struct picture_request){.v = wd->v,
 		.order = {.id = id_new(), .monitor = wd->id},
+		.is_public = !monitor_may_send_credentials(&wd->entry->m),
 		.until_ms = clock_now_ms() + REQUEST_LIFETIME_MS};
 	add_probes(q, facts, true);
 	add_probes(q, facts, false);

@@ -46,7 +46,7 @@ def test_browser_picture(lab: Lab) -> None:
     equal((got.body, got.headers["Content-Type"], got.headers["X-Content-Type-Options"]), (JPEG, "image/jpeg", "nosniff"), "the screenshot")
 
     own = c.api.must("GET", f"{V1}/alerts/{case}", key=keys["acme"])
-    equal((sorted(own["picture"]), own["picture"]["region"]), (["region", "taken_at"], third.name), "what the customer sees")
+    equal((sorted(own["picture"]), own["picture"]["region"]), (["public", "region", "taken_at"], third.name), "what the customer sees")
     equal(own["observed"]["failed_requests"], FAILED, "the failed requests")
     equal([c.api.get(path, key=key).status for key in (keys["acme"], keys["globex"], None)], [200, 404, 401], "who gets it")
     equal(pictures_behind(c, link), [JPEG], "the screenshot on the page of the link")
@@ -59,9 +59,15 @@ def test_browser_picture(lab: Lab) -> None:
     without, newer = fail(c, probes[:1], "blog"), fail(c, probes[1:2], "wiki")
     probes[1].send(next_request(probes[1:2])[1], JPEG[:100])
     equal(picture_of(c, newer["case"]).body, JPEG[:100], "the screenshot of another alert")
+    private = fail(c, probes[2:], "admin", request={"headers": {"X-Key": "0123456789"}})
+    probes[2].send(next_request(probes[2:])[1], JPEG[:200])
+    equal(picture_of(c, private["case"]).body, JPEG[:200], "a page behind credentials, after a login")
     equal(c.api.get(f"{V1}/alerts/{without['case']}/picture").status, 404, "an alert without one")
     equal(c.api.get(f"{link}/{newer['id']}/picture", key=None).status, 404, "the link of another alert")
     equal(pictures_behind(c, link_in(lab, chat, newer["case"])), [JPEG[:100]], "the screenshots behind the link of a digest")
+    its_link = link_in(lab, chat, private["case"])
+    equal((JPEG[:200] in pictures_behind(c, its_link), c.api.get(f"{its_link}/{private['id']}/picture", key=None).status), (False, 404),
+          "that page without a login")
 
     c.api.must("DELETE", f"{V1}/monitors/{alert['monitor']['id']}")
     c.stop()

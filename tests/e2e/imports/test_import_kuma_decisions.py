@@ -13,7 +13,7 @@ from needs import needs
 
 Row = dict[str, Any]
 MONITOR: Row = {"name": "", "type": "http", "url": "https://www.example.com/", "interval": 60, "retry_interval": 60, "maxretries": 0, "parent": None,
-                "domain_expiry_notification": 0}
+                "domain_expiry_notification": 0, "active": 1}
 WINDOW: Row = {"title": "", "active": 1, "strategy": "cron", "start_date": None, "end_date": None, "interval_day": 1, "cron": None,
                "start_time": None, "timezone": "SAME_AS_SERVER", "duration": 3600}
 CHAT: Row = {"type": "slack", "slackwebhookURL": "https://127.0.0.1/chat"}
@@ -146,7 +146,7 @@ def test_import_first_screen(lab: Lab) -> None:
     c = lab.coordinator().start()
     gotify: Row = {"type": "gotify", "gotifyserverurl": "http://127.0.0.1:8080", "gotifyapplicationToken": "AbCdEf123456789"}
     monitors: list[Row] = [{"name": "shop", "to": [1], "domain_expiry_notification": 1}, {"name": "container", "type": "docker"},
-                           {"name": "weather", "url": "https://www.example.com/?token=0123456789abcdef", "to": [2]},
+                           {"name": "weather", "url": "https://www.example.com/?token=0123456789abcdef", "to": [2], "active": 0},
                            {"name": "nas", "url": "http://nas.lan/", "to": [3]}, {"name": "lab", "url": "http://198.18.0.1/", "to": [1]},
                            *({"name": f"camera {i}", "url": f"http://10.1.{i}.5/"} for i in range(200))]
     _, report = convert(lab, c, monitors, [CHAT, gotify, {"type": "signal"}], ({"cron": "0 2 * * *"}, {"cron": "* * * * *", "title": "always"}))

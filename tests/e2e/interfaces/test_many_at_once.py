@@ -58,7 +58,8 @@ def test_outages_of_all(lab):
 def test_metrics_with_gzip(lab):
     """A large scrape has the same series with gzip, and a viewer reads no key of a URL in either."""
     c, key, rng = lab.coordinator().start(), lab.secret("5f0c1d9be2a84736c1aa"), random.Random(1)
-    monitors = [{"name": rng.randbytes(64).hex(), "tcp": f"192.0.2.1:{i + 1}", "labels": {"wiki": f"https://wiki.example/?api_key={key}"}}
+    monitors = [{"name": rng.randbytes(64).hex(), "http": f"http://192.0.2.1:{i + 1}/?api_key={key}",
+                 "labels": {"wiki": f"https://wiki.example/?api_key={key}"}}
                 for i in range(5000)]
     c.api.must("POST", f"{V1}/apply", {"monitors": monitors}, timeout=60)
     viewer = lab.secret(c.api.must("POST", f"{V1}/keys", {"name": "prometheus", "role": "viewer"})["secret"])
