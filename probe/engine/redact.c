@@ -175,3 +175,24 @@ void redact_guessable(char **text, const struct monitor *m)
 {
 	redact_with(collect_all(m, &(struct strings){}, KEYS_GUESSABLE), text);
 }
+
+/* A short value may be an ordinary word, unless the request has it in its URL. */
+static void collect_secret(void *needles, const struct credential_place *at)
+{
+	size_t n = at->secret != NULL && *at->value != NULL ? strlen(*at->value) : 0;
+
+	if (n >= WHOLE_MIN || (n > 0 && strcmp(at->field->name, "url_secrets") == 0))
+		needles_add(needles, *at->value, n, n + NEEDLE_WINDOW); /* only as a whole */
+}
+
+bool redact_finds_secret(const struct monitor *m, const char *text)
+{
+	struct needles needles = {};
+
+	monitor_each_credential(m, "", collect_secret, &needles);
+	char *hidden = needles_hide(&needles, text);
+
+	needles_clear(&needles);
+	free(hidden);
+	return hidden != NULL;
+}

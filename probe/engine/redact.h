@@ -23,5 +23,7 @@ void redact_result(struct result *result, const struct monitor *m, const struct 
 void redact_words(char **text, const struct monitor *m, const struct strings *learned);
 /* The same, but only for credentials that could be guessed from a hash of *TEXT. */
 void redact_guessable(char **text, const struct monitor *m);
+/* Whether TEXT has the whole value of one of the secrets of M. */
+bool redact_finds_secret(const struct monitor *m, const char *text);
 
 #endif

@@ -31,6 +31,7 @@
 struct needle {
 	unsigned char *text;
 	size_t n;
+	bool has_tail;   /* its beginning counts at the end of a text */
 	size_t window;   /* the number of equal bytes that count as found; at most n */
 	uint8_t *filter; /* n * 32 bits, with one for each window: most texts are ruled out by it */
 };
@@ -164,6 +165,8 @@ static size_t filter_bit(const struct needle *needle, const unsigned char *windo
 /* Several requests may send the same credential, so nothing is added if a needle finds as much. */
 static void add_folded(struct needles *needles, const unsigned char *text, size_t n, size_t window)
 {
+	bool has_tail = window <= NEEDLE_WINDOW;
+
 	if (n == 0)
 		return;
 	window = n < window ? n : window;
@@ -174,7 +177,8 @@ static void add_folded(struct needles *needles, const unsigned char *text, size_
 	needles->item = mem_resize(needles->item, needles->n + 1, sizeof(*needles->item));
 	struct needle *needle = &needles->item[needles->n++];
 
-	*needle = (struct needle){memcpy(mem_alloc(n), text, n), n, window, mem_array(n, 4)};
+	*needle = (struct needle){
+		memcpy(mem_alloc(n), text, n), n, has_tail, window, mem_array(n, 4)};
 	for (size_t i = 0; i + window <= n; i++) {
 		size_t bit = filter_bit(needle, text + i);
 		needle->filter[bit / 8] |= (uint8_t)(1u << bit % 8);
@@ -255,7 +259,7 @@ static void mark_all(const struct bytes *b, const struct needle *needle, char *h
 	for (size_t i = 0; i + needle->window <= b->n; i++)
 		if (occurs(needle, b->byte + i))
 			mark(b, i, needle->window, hidden);
-	if (needle->window <= NEEDLE_WINDOW)
+	if (needle->has_tail)
 		mark_tail(b, needle, hidden);
 }
 

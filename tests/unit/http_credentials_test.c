@@ -46,6 +46,7 @@ static int group_setup(void **state UNUSED)
 		" location /307 { return 307 https://www.site.test:$tls/typed; }\n"
 		" location /308 { return 308 https://www.site.test:$tls/typed; }\n"
 		" location /302 { return 302 https://www.site.test:$tls/typed; }\n"
+		" location /keep/ { return 307 http://site.test:$plain/open$is_args$args; }\n"
 		" location /www/ { rewrite ^/www(.*) https://www.site.test:$tls$1 redirect; }\n"
 		" location /up/ { rewrite ^/up(.*) https://site.test:$tls$1 redirect; }\n"
 		" location /down/ { rewrite ^/down(.*) http://site.test:$plain$1 redirect; } }\n",
@@ -168,6 +169,30 @@ static void a_body_keeps_its_type_on_another_host(void **state UNUSED)
 	}
 }
 
+/* Only a request that would itself carry something is prevented. */
+static void nothing_confidential_follows_a_downgrade(void **state UNUSED)
+{
+	static const char *const cases[][3] = {{"/keep/", "method: POST, body: a=b", "body"},
+		{"/down/open", "method: PUT, body: a=b", "body"},
+		{"/down/open", "method: POST, body: a=b", NULL}, /* it becomes a GET */
+		{"/keep/", "method: POST", NULL}, {"/keep/?author=ann", KEY, NULL},
+		{"/keep/?api_key=s3", "", "a key"}, {"/keep/?k={{secret:k}}", "", "a secret"},
+		{"/down/open/{{secret:k}}", "", "a secret"},
+		{"/down/open/9f2c41d7be03a5586c1e7f90d2b4a638", "", NULL}};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct monitor m;
+		assert_int_equal(decode(0, cases[i][0], cases[i][1], ALLOW, &m), 0);
+		if (m.request->url_secrets.n > 0)
+			m.request->url_secrets.item[0].value = mem_strdup("a+b=");
+		const struct result *r = kit_run(&kit, m);
+		if (cases[i][2] ? r->reason != REASON_HTTP_REDIRECT_DOWNGRADE || r->hops.n != 1 ||
+					  !strstr(r->detail, cases[i][2])
+				: r->reason != REASON_OK)
+			fail_msg("case %zu: %s", i, r->detail);
+	}
+}
+
 static void only_exact_names_are_accepted(void **state UNUSED)
 {
 	static const char *const refused[] = {"credential_hosts: ['*.site.test']",
@@ -230,6 +255,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(redirects_keep_the_rules_on_every_type),
 		cmocka_unit_test(a_body_keeps_its_type_on_another_host),
+		cmocka_unit_test(nothing_confidential_follows_a_downgrade),
 		cmocka_unit_test(only_exact_names_are_accepted),
 		cmocka_unit_test(unset_options_are_absent),
 		cmocka_unit_test(origins_are_compared),
