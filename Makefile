@@ -29,7 +29,7 @@ endif
 
 PREFIX   ?= /usr/local
 # Single tests use the quick build of `make demo` and `make check`. Sub-makes inherit the choice, so a benchmark that starts `make e2e` stays optimized.
-TEST_GOALS := $(filter unit% sim planner whole% operations compare fuzz-replay pages e2e,$(MAKECMDGOALS))
+TEST_GOALS := $(filter unit% sim situations planner whole% operations compare fuzz-replay pages e2e,$(MAKECMDGOALS))
 export SANITIZE ?=
 export QUICK ?= $(if $(filter-out $(TEST_GOALS),$(MAKECMDGOALS)),,$(if $(TEST_GOALS),1))
 FLAVOR   := $(or $(SANITIZE),$(if $(QUICK),quick))

@@ -97,7 +97,7 @@ static const struct field alert_fields[] = {
 	BLOCK("observed", observed, FIELD_ALWAYS), BLOCK("quorum", quorum, FIELD_ALWAYS), TEXT("url", url, 0),
 	BLOCK("labels", labels, FIELD_ALWAYS), BLOCK("monitors", monitors, 0), BLOCK("votes", votes, 0),
 	BLOCK("receivers", receivers, 0), TIME("delayed_until", delayed_until_wall_ms, 0), TIME("down_since", down_since_wall_ms, 0),
-	ROW("lacks_route", lacks_route, .type = FIELD_BOOL),
+	ROW("lacks_route", lacks_route, .type = FIELD_BOOL), ROW("lacks_details", lacks_details, .type = FIELD_BOOL),
 	ROW("reaches_nobody", reaches_nobody, .type = FIELD_BOOL), ROW("follows_outages", follows_outages, .type = FIELD_BOOL),
 	ROW("still_failing", still_failing, .type = FIELD_BOOL), ROW("own_group", own_group, .type = FIELD_BOOL),
 	ROW("seen_by_customer", seen_by_customer, .type = FIELD_BOOL), ROW("muted_by_customer", muted_by_customer, .type = FIELD_BOOL),

@@ -102,6 +102,7 @@ struct alert {
 	enum severity severity; /* SEVERITY_NONE: a partial document lacks it */
 	enum alert_kind kind;  /* ALERT_KIND_COUNT: a partial document lacks it, or it is unknown */
 	bool lacks_route;      /* it is an outage that no route takes */
+	bool lacks_details;    /* only in messages to a channel that is meant for other alerts */
 	bool reaches_nobody;   /* no channel has been or will be notified */
 	bool follows_outages;  /* it does not escalate, because its outages are handled */
 	bool seen_by_customer; /* its latest acknowledgement does not count for the provider */

@@ -17,7 +17,7 @@ SIMULATORS  := $(addprefix $(BUILD)/tests/,fleet lease planner)
 SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/operations/*/*.[ch] tests/lint/analyzer/*.h tests/lint/analyzer/*/*/*.h)
 
 .PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-histories check-slow check-libraries check-all \
-	check-chroot check-source-stage ci-deps test-programs unit unit-light unit-namespaces sim scenarios models fleet year leases planner planner-laws fuzz fuzz-run fuzz-replay coverage lint format pages
+	check-chroot check-source-stage ci-deps test-programs unit unit-light unit-namespaces sim scenarios situations models fleet year leases planner planner-laws fuzz fuzz-run fuzz-replay coverage lint format pages
 
 deps: build/deps/build build/deps/check
 # Everything that the jobs of .ci/run download. apt does one thing at a time.
@@ -99,6 +99,9 @@ brief = $(if $(IN_SUITE),bash tests/runner/brief.sh $(1))
 sim: scenarios $(if $(T),,models)
 scenarios: $(BUILD)/tests/sim | $(SHARED)
 	$(Q)echo $(patsubst %,tests/sim/%.scn,$(or $(T),$(SCENARIOS),*)) | $(FAST_ASAN) $(call brief,$@) xargs -P $(shell nproc) -n 20 $(LIMIT) $<
+situations: $(BUILD)/tests/sim | $(SHARED)
+	$(Q)rm -rf $(BUILD)/situations && $(PYTHON) -B tests/sim/draw_situations.py $(BUILD)/situations $(or $(SEED),1) $(or $(RUNS),$(if $(FULL),200,20))
+	$(Q)echo $(BUILD)/situations/*.scn | $(FAST_ASAN) $(call brief,$@) xargs -P $(shell nproc) -n 20 $(LIMIT) $<
 models: $(SIMULATORS)
 	$(Q)for words in "-m 160" "-c -m 16"; do $(call brief,fleet) $(LIMIT) $(BUILD)/tests/fleet $$words -d 1 || exit 1; done
 	$(Q)for words in "$(wildcard tests/lease/*.scn)" "-d 0.1" -a; do $(call brief,leases) $(LIMIT) $(BUILD)/tests/lease $$words || exit 1; done
@@ -137,7 +140,7 @@ check-e2e-parts:
 check-services:
 	+$(call suite,e2e SET=services)
 check-histories:
-	+$(Q)bash tests/runner/summary.sh $@ $(MAKE) --keep-going QUICK=1 whole-pairs whole-waking whole-incidents whole-mutants compare HISTORIES=100
+	+$(Q)bash tests/runner/summary.sh $@ $(MAKE) --keep-going QUICK=1 situations whole-pairs whole-waking whole-incidents whole-mutants compare HISTORIES=100
 check-slow:
 	+$(call suite,e2e SET=slow)
 LIBRARIES ?= debian-13
@@ -164,7 +167,7 @@ ALL_bounds := "bench-bounds FULL=" bench-load bench-churn "bench-previous FULL="
 # What every release passes besides CI, in parts of at most an hour on two cores.
 RELEASE_PARTS := $(addprefix release-,slow histories operations libraries hosts files load)
 ALL_release-slow       := "check-slow FULL= UBSAN="
-ALL_release-histories  := "--keep-going whole whole-last-mile whole-waking whole-incidents planner" "whole-pairs SANITIZE=address"
+ALL_release-histories  := "--keep-going situations whole whole-last-mile whole-waking whole-incidents planner" "whole-pairs SANITIZE=address"
 ALL_release-operations := "operations SANITIZE=address UBSAN= RUNS=200" "operations-real UBSAN= RUNS=2" operations-threads
 ALL_release-libraries  := check-libraries "e2e TEST=loading_static" "lint LINT_NODES=20000"
 ALL_release-hosts      := e2e-upgrade e2e-journey check-source-stage check-ubuntu-flags

@@ -10,6 +10,7 @@
 #include "coordinator/alerts/position.h"
 #include "coordinator/alerts/provider.h"
 #include "coordinator/alerts/shared_incidents.h"
+#include "coordinator/explain/audience.h"
 #include "coordinator/messages/effect.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
@@ -158,10 +159,9 @@ static void queue_for_channels(struct publication *p, struct store_batch *b, con
  * pagers and phones learn of that acknowledgement only with their next page.
  */
 static void queue_for_customer_and_provider(struct publication *p, struct store_batch *b,
-	const char *key, struct alert_event message, const char *data,
-	const struct strings *channels)
+	const char *key, const struct open_alert *alert, struct alert_event message,
+	const char *data, const struct strings *channels)
 {
-	const struct open_alert *alert = alert_find_by_id_or_case(p->alerts, message.alert.case_id);
 	struct strings providers = {0}, others = {0};
 
 	if (!alert || !alert_awaits_provider(&alert->doc)) {
@@ -186,6 +186,29 @@ static void queue_for_customer_and_provider(struct publication *p, struct store_
 	queue_for_channels(p, b, key, &message, view, &providers);
 	free(view);
 	free(providers.item);
+	free(others.item);
+}
+
+/* Outsiders (law 6 of planner.h) get neither the details of the alert nor its comments. */
+static void queue_by_audience(struct publication *p, struct store_batch *b, const char *key,
+	struct alert_event message, const char *data, const struct strings *channels)
+{
+	const struct open_alert *alert = alert_find_by_id_or_case(p->alerts, message.alert.case_id);
+	struct strings outsiders = {}, others = {};
+
+	for (size_t i = 0; i < channels->n; i++) {
+		const struct planner_recipient *one =
+			alert ? history_find(alert->history, channels->item[i]) : nullptr;
+		strings_add(one && one->is_outsider ? &outsiders : &others, channels->item[i]);
+	}
+	queue_for_customer_and_provider(p, b, key, alert, message, data, &others);
+	if (outsiders.n > 0 && !audience_is_comment(&message)) {
+		message.alert = audience_without_details(&message.alert);
+		char *view = alert_text(&message.alert);
+		queue_for_channels(p, b, key, &message, view, &outsiders);
+		free(view);
+	}
+	free(outsiders.item);
 	free(others.item);
 }
 
@@ -229,7 +252,7 @@ static void queue_planned_messages(struct publication *p, struct store_batch *b,
 			continue;
 		message.type = event_type_of_message(type, t->type);
 		effect_mark(&message, wakes);
-		queue_for_customer_and_provider(p, b, key, message, data, &choice.channels);
+		queue_by_audience(p, b, key, message, data, &choice.channels);
 	}
 }
 

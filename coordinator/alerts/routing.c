@@ -366,6 +366,21 @@ static void spare_people_and_rotas(struct translation *t)
 				spare_from_last_resort(t, index, seen);
 }
 
+static void mark_routed(struct translation *t)
+{
+	const struct alert_route *routes = t->receivers->routes.item;
+	json_t *names = json_object(), *value;
+	const char *name;
+	size_t index;
+
+	for (size_t i = 0; i < t->receivers->routes.n; i++)
+		route_add_names(&routes[i], t->receivers, names);
+	json_object_foreach (names, name, value)
+		if (find_target(t, name, &index))
+			t->targets[index].is_routed = true;
+	json_decref(names);
+}
+
 static void add_targets(struct translation *t)
 {
 	const struct receivers *rc = t->receivers;
@@ -400,6 +415,8 @@ static void add_targets(struct translation *t)
 		if (is_wanted(t, rotas[i].name))
 			add_rota(t, rotas[i].name, &rotas[i], NULL);
 	spare_people_and_rotas(t);
+	if (!t->wanted) /* the provider's channels are no last resort */
+		mark_routed(t);
 }
 
 /* ---- routes */

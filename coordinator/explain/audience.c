@@ -274,8 +274,8 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "reminders"}, {.name = "held_ms"}, {.name = "observed", .inside = observed_shown},
 	{.name = "quorum"}, {.name = "labels"}, {.name = "picture", .inside = picture_shown},
 	{.name = "holds_back"}, {.name = "reaches_nobody"}, {.name = "lacks_route"},
-	{.name = "follows_outages"}, {.name = "muted_until"}, {.name = "delayed_until"},
-	{.name = "down_since"}, {.name = "still_failing"},
+	{.name = "lacks_details"}, {.name = "follows_outages"}, {.name = "muted_until"},
+	{.name = "delayed_until"}, {.name = "down_since"}, {.name = "still_failing"},
 	{.name = "certificate", .inside = certificate_shown},
 	{.name = "opening", .inside = evidence_shown},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
@@ -320,6 +320,35 @@ json_t *audience_own_alert(const json_t *alert)
 		copy_member(out, alert, "probe");
 		copy_member(out, alert, "reason");
 	}
+	return out;
+}
+
+struct alert audience_without_details(const struct alert *alert)
+{
+	struct alert out;
+
+	alert_init(&out);
+	out.id = alert->id;
+	out.case_id = alert->case_id;
+	out.organization = alert->organization;
+	out.state = alert->state;
+	out.kind = alert->kind;
+	out.severity = alert->severity;
+	out.monitor.id = alert->monitor.id;
+	out.monitor.name = alert->monitor.name;
+	out.started_wall_ms = alert->started_wall_ms;
+	out.opened_wall_ms = alert->opened_wall_ms;
+	out.changed_wall_ms = alert->changed_wall_ms;
+	out.down_since_wall_ms = alert->down_since_wall_ms;
+	out.acknowledged.wall_ms = alert->acknowledged.wall_ms;
+	out.ended_wall_ms = alert->ended_wall_ms;
+	out.closed.wall_ms = alert->closed.wall_ms;
+	/* Without these, each closing would report a recovery. */
+	out.closed_because = alert->closed_because;
+	out.still_failing = alert->still_failing;
+	out.own_group = alert->own_group;
+	out.lacks_route = alert->lacks_route;
+	out.lacks_details = true;
 	return out;
 }
 

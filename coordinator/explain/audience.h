@@ -23,6 +23,8 @@ bool audience_is_about_probe(const json_t *alert);
  * alert is about a shared probe.
  */
 json_t *audience_own_alert(const json_t *alert);
+/* ALERT for a channel that is meant for other alerts. The result borrows from ALERT. */
+struct alert audience_without_details(const struct alert *alert);
 /* Removes from RESULTS, an array of the results of a customer's monitors, the headers that
  * customers do not see. */
 void audience_own_results(json_t *results);

@@ -630,7 +630,12 @@ static void add_rows(struct notification *n, const struct alert *alert)
 	notification_add_row(n, LABEL_BY, alert->closed.by);
 	add_comment(n, alert);
 	notification_add_row(n, LABEL_SERVICE, alert->monitor.service);
-	if (alert->lacks_route && !closed)
+	if (alert->lacks_route && alert->lacks_details && !closed)
+		notification_add_row(n, LABEL_ROUTING,
+			is_japanese(n)
+				? "このモニターを選択するルートがありません。詳細を受け取るには、ルートを追加してください"
+				: "no route selects this monitor; add one to get the details");
+	else if (alert->lacks_route && !closed)
 		notification_add_row(n, LABEL_ROUTING,
 			is_japanese(n) ? "このモニターを選択するルートがありません"
 				       : "no route selects this monitor");

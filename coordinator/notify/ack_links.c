@@ -50,6 +50,12 @@ static bool customers_may_acknowledge(const struct channel *c, const json_t *mes
 
 /* ---- which alerts */
 
+/* The page of a link would show the details that a message lacks. */
+static bool may_be_acknowledged(const json_t *alert)
+{
+	return alert_view_of(alert).state == ALERT_OPEN && !member_is_true(alert, "lacks_details");
+}
+
 /* Like customers_may_acknowledge() for the alert CASE_ID, by the newest message about it that B
  * sends. */
 static bool customers_may_acknowledge_case(const struct bundle *b, const char *case_id)
@@ -72,7 +78,7 @@ static json_t *list_cases(const struct bundle *b, const json_t *digest, bool cus
 	size_t i;
 	json_array_foreach (json_object_get(digest, "alerts"), i, item) {
 		const char *case_id = member_text(item, "case");
-		if (case_id && alert_view_of(item).state == ALERT_OPEN &&
+		if (case_id && may_be_acknowledged(item) &&
 			(!customer || customers_may_acknowledge_case(b, case_id)))
 			json_array_append_new(out, json_string(case_id));
 	}
@@ -92,7 +98,7 @@ static json_t *choose_alerts(const struct delivery_queue *queue, bool customer)
 		json_decref(cases);
 		return NULL;
 	}
-	if (!queue->alert[0] || alert_view_of(data).state != ALERT_OPEN ||
+	if (!queue->alert[0] || !may_be_acknowledged(data) ||
 		(type != EVENT_OPENED && type != EVENT_CHANGED && type != EVENT_REMINDER &&
 			type != EVENT_ACKNOWLEDGED) ||
 		(customer && !customers_may_acknowledge(queue->channel, queue->message)))
@@ -108,7 +114,7 @@ static void permit_causes(const struct delivery_queue *queue, json_t *details)
 	json_t *counted = json_array();
 	for (size_t i = 0; queue->bundle && i < queue->bundle->n; i++) {
 		const struct content *newest = due_newest(queue->bundle->queue[i])->content;
-		if (newest->facts.case_id[0] && !newest->settled)
+		if (newest->facts.case_id[0] && !newest->settled && !newest->lacks_details)
 			json_array_append_new(counted, json_string(newest->facts.case_id));
 	}
 	if (json_array_size(counted) > json_array_size(json_object_get(details, "cases")))

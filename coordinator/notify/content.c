@@ -32,6 +32,7 @@ struct content *content_new(char *text, const struct alert_event *message)
 	content->refs = 1;
 	content->text = text;
 	content->effect = effect_of(message);
+	content->lacks_details = message->alert.lacks_details;
 	content->settled = message->alert.state != ALERT_OPEN;
 	content->type = message->type;
 	content->monitor = message->alert.monitor.id;

@@ -9,6 +9,8 @@ const struct stored_field *stored_fields(void)
 	static const struct stored_field rows[] = {
 		{STORE_ALERT_KIND, "picture.public", SINCE_ANY},
 		{STORE_PICTURE, "public", SINCE_ANY},
+		{STORE_ALERT_KIND, "lacks_details", SINCE_ANY},
+		{STORE_NOTIFIED, "outsider", SINCE_ANY},
 		{0},
 	};
 	// clang-format on

@@ -16,12 +16,12 @@ struct delivery {
 	void *classify_arg;
 	delivery_fn done;
 	void *arg;
-	CURLcode code;
+	long status;
 };
 
 static struct loop *the_loop;
 static json_t *inboxes;
-static bool is_unreachable;
+static long next_status = 200;
 
 void inbox_start(struct loop *loop)
 {
@@ -37,16 +37,16 @@ json_t *inbox_get(const char *name)
 	return json_object_get(inboxes, name);
 }
 
-void inbox_set_reachable(bool reachable)
+void inbox_set_status(long status)
 {
-	is_unreachable = !reachable;
+	next_status = status;
 }
 
 void inbox_clear(void)
 {
 	json_decref(inboxes);
 	inboxes = NULL;
-	is_unreachable = false;
+	next_status = 200;
 }
 
 REPLACES void post_cancel(struct delivery *d)
@@ -61,8 +61,8 @@ static void respond_cb(void *arg)
 	struct delivery_result result = {0};
 
 	post_cancel(arg);
-	d.classify(&(struct post_response){.code = d.code,
-			   .status = d.code == CURLE_OK ? 200 : 0,
+	d.classify(&(struct post_response){.code = d.status ? CURLE_OK : CURLE_OPERATION_TIMEDOUT,
+			   .status = d.status,
 			   .text = "",
 			   .arg = d.classify_arg},
 		&result);
@@ -76,7 +76,7 @@ REPLACES struct delivery *post_start(
 	json_t *body = json_loads(post->body, 0, NULL);
 
 	ensure(body && strncmp(post->url, INBOX_URL, strlen(INBOX_URL)) == 0);
-	if (!is_unreachable)
+	if (next_status == 200)
 		json_array_append(inbox_get(post->url + strlen(INBOX_URL)), body);
 	json_decref(body);
 	free(post->body);
@@ -85,7 +85,7 @@ REPLACES struct delivery *post_start(
 		.classify_arg = post->classify_arg,
 		.done = done,
 		.arg = arg};
-	d->code = is_unreachable ? CURLE_OPERATION_TIMEDOUT : CURLE_OK;
+	d->status = next_status;
 	timer_init(&d->timer, the_loop, respond_cb, d);
 	timer_set(&d->timer, RESPONSE_MS);
 	return d;

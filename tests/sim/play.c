@@ -123,8 +123,10 @@ static void proceed(int64_t until_ms)
 		const struct scn_step *step = &game.s->step[game.next++];
 		if (step->words)
 			user_take_step(game.loop, game.s, step, game.out);
-		else if (step->what == AT_CHANNELS_FAIL || step->what == AT_CHANNELS_WORK)
-			inbox_set_reachable(step->what == AT_CHANNELS_WORK);
+		else if (step->what >= AT_CHANNELS_FAIL && step->what <= AT_CHANNELS_WORK)
+			inbox_set_status(step->what == AT_CHANNELS_WORK  ? 200
+					 : step->what == AT_CHANNELS_ERR ? 503
+									 : 0);
 		else
 			take_step(*step);
 		if (step->what == AT_RESTART)

@@ -3,6 +3,7 @@
 
 #include "coordinator/core/partial/sampling.h"
 #include "probe/clock_jump.h"
+#include "probe/engine/address_merge.h"
 #include "probe/engine/schedule.h"
 #include "probe/engine/usual_time.h"
 #include "proto/base/clock.h"
@@ -22,6 +23,7 @@
 #define LINK_MS         20 /* one way, of a link that is not slow */
 #define LATE_MS         (USUAL_TIME_LATE_MIN_US / 1000)
 #define STOPPED_LOOK_MS 100
+#define ELSEWHERE       "10.3.0.1:443"
 
 struct attempt {
 	struct sim_probe *probe;
@@ -64,6 +66,7 @@ static struct {
 	struct sim_probe probe[SCN_PROBES_MAX];
 	struct target {
 		struct scn_view view;
+		struct scn_view host[HOST_LIST_MAX];
 		int64_t served_at_ms; /* the last check that its rate limit has let through */
 	} target[SCN_MONITORS_MAX];
 	int64_t busy_until_ms[SCN_MONITORS_MAX]
@@ -127,22 +130,77 @@ static struct scn_view look(struct sim_probe *p, int monitor)
 	return is_within_rate(monitor, view.per_minute) ? works : view;
 }
 
+static void set_finding(struct result *r, const struct scn_view *view)
+{
+	r->verdict = view->verdict;
+	r->reason = view->reason;
+	r->status = view->status ? view->status : UNSET;
+	r->severity[THRESHOLD_SLOW] = view->slow;
+}
+
+static struct list redirect_from(const char *url, const char *address, struct phases phases)
+{
+	struct hop *hops = mem_array(2, sizeof(*hops));
+
+	for (int i = 0; i < 2; i++) {
+		hops[i] =
+			(struct hop){.url = mem_strdup(i == 0 ? url : "https://elsewhere.example/"),
+				.address = mem_strdup(i == 0 ? address : ELSEWHERE),
+				.status = i == 0 ? 302 : 200,
+				.phases = phases,
+				.certificate_days = UNSET};
+	}
+	return (struct list){hops, 2};
+}
+
+/* The probe's own code makes one vote of the hosts. The caller clears the result. */
+static struct result merge_hosts(const struct attempt *a)
+{
+	struct result each[HOST_LIST_MAX], *part[HOST_LIST_MAX];
+	json_t *definition = setup_definition(a->monitor);
+	struct problems problems = {};
+	struct monitor m;
+	int n = lab.s->monitor[a->monitor].hosts;
+
+	ensure(monitor_decode(definition, SCHEMA_STRICT, "", &m, &problems) == 0);
+	for (int i = 0; i < n; i++) {
+		const struct scn_view *view = &lab.target[a->monitor].host[i];
+
+		each[i] = a->result;
+		part[i] = &each[i];
+		set_finding(&each[i], view);
+		each[i].address = mem_printf("10.2.%d.%d:443", a->monitor, i + 1);
+		if (view->redirects) {
+			each[i].hops = redirect_from(m.target, each[i].address, each[i].phases);
+			mem_set(&each[i].address, ELSEWHERE);
+		}
+	}
+	host_merge(&m, part);
+	for (int i = 1; i < n; i++)
+		result_clear(&each[i]);
+	monitor_clear(&m);
+	json_decref(definition);
+	return each[0];
+}
+
 static void send_result(const struct attempt *a)
 {
 	int network = lab.s->monitor[a->monitor].network;
-	struct result r = a->result;
+	bool has_hosts = lab.s->monitor[a->monitor].hosts > 0 && a->view.verdict == VERDICT_UP;
+	struct result r = has_hosts ? merge_hosts(a) : a->result;
 	char address[32];
 
 	snprintf(address, sizeof(address), "10.%d.%d.1:443", network == 0,
 		network ? network : a->monitor);
-	r.address = a->view.reason == REASON_DNS_NXDOMAIN ? NULL : address;
-	r.verdict = a->view.verdict;
-	r.reason = a->view.reason;
-	r.status = a->view.status ? a->view.status : UNSET;
-	r.severity[THRESHOLD_SLOW] = a->view.slow;
+	if (!has_hosts) {
+		r.address = a->view.reason == REASON_DNS_NXDOMAIN ? NULL : address;
+		set_finding(&r, &a->view);
+	}
 	r.duration_ms = a->ended_at_ms - a->started_at_ms;
 	r.age_ms = clock_now_ms() - a->ended_at_ms;
 	uplink_report(&a->probe->link, (struct report){.results = {&r, 1}});
+	if (has_hosts)
+		result_clear(&r);
 }
 
 static void late_cb(void *arg)
@@ -368,7 +426,8 @@ void probes_take_step(const struct scn_step *step)
 		if (step->monitor != SCN_ALL && step->monitor != m)
 			continue;
 		if (step->what == AT_TARGET) {
-			lab.target[m].view = step->view;
+			*(step->host ? &lab.target[m].host[step->host - 1] : &lab.target[m].view) =
+				step->view;
 			continue;
 		}
 		lab.probe[step->probe].sight[m].has_own_view = step->what == AT_SIGHT;
@@ -378,6 +437,11 @@ void probes_take_step(const struct scn_step *step)
 
 /* ---- start and end */
 
+static void announce(struct capabilities *c)
+{
+	c->other_hosts = true;
+}
+
 void probes_start(const struct scn *s, uint64_t seed, const struct registered_probe *registered,
 	struct outcome *out)
 {
@@ -386,8 +450,11 @@ void probes_start(const struct scn *s, uint64_t seed, const struct registered_pr
 	lab.s = s;
 	lab.out = out;
 	lab.loop = machine_boot_remote(seed);
-	for (int m = 0; m < s->n_monitors; m++)
+	for (int m = 0; m < s->n_monitors; m++) {
 		lab.target[m].view = works;
+		for (int i = 0; i < HOST_LIST_MAX; i++)
+			lab.target[m].host[i] = works;
+	}
 	for (int i = 0; i < s->probes; i++) {
 		struct sim_probe *p = &lab.probe[i];
 		p->link = (struct uplink){.name = registered[i].name,
@@ -396,6 +463,7 @@ void probes_start(const struct scn *s, uint64_t seed, const struct registered_pr
 			.boot = id_new(),
 			.delay_ms = LINK_MS,
 			.take_orders = take_orders,
+			.announce = announce,
 			.welcomed = welcomed,
 			.arg = p};
 		uplink_init(&p->link, lab.loop);

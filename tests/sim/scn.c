@@ -4,6 +4,7 @@
 #include "tests/sim/scn_reader.h"
 
 #include "proto/base/mem.h"
+#include "quorate/limits.h"
 #include "quorate/verdict.h"
 
 #include <stdio.h>
@@ -42,6 +43,7 @@ static struct scn_view view(struct reader *r)
 	} reasons[] = {
 		{"refused", REASON_TCP_REFUSED, false, 0},
 		{"status", REASON_HTTP_STATUS, false, 503},
+		{"404", REASON_HTTP_STATUS, false, 404},
 		{"403", REASON_HTTP_STATUS, false, 403},
 		{"429", REASON_HTTP_STATUS, false, 429},
 		{"nxdomain", REASON_DNS_NXDOMAIN, false, 0},
@@ -51,6 +53,12 @@ static struct scn_view view(struct reader *r)
 
 	if (strcmp(word, "up") == 0)
 		return (struct scn_view){.verdict = VERDICT_UP, .reason = REASON_OK};
+	if (strcmp(word, "redirects") == 0)
+		return (struct scn_view){
+			.verdict = VERDICT_UP, .reason = REASON_OK, .redirects = true};
+	if (strcmp(word, "unchecked") == 0)
+		return (struct scn_view){
+			.verdict = VERDICT_NONE, .reason = REASON_INTERNAL_RESOURCES};
 	if (strcmp(word, "slow") == 0 || strcmp(word, "paints_late") == 0)
 		return (struct scn_view){.verdict = VERDICT_WARNING,
 			.reason = strcmp(word, "slow") == 0 ? REASON_SLOW_RESPONSE
@@ -145,6 +153,16 @@ static bool read_plain_option(struct reader *r, json_t *options)
 	return false;
 }
 
+static void read_hosts(struct reader *r, struct scn_monitor *m)
+{
+	json_t *others = json_array();
+
+	m->hosts = reader_number(r);
+	for (int i = 2; i <= m->hosts; i++)
+		json_array_append_new(others, json_sprintf("host%d.example", i));
+	set_option(m->options, "request.other_hosts", others);
+}
+
 static void read_option(struct reader *r, struct scn_monitor *m)
 {
 	if (reader_accept(r, "slow_is_down"))
@@ -163,6 +181,8 @@ static void read_option(struct reader *r, struct scn_monitor *m)
 		set_option(m->options, "labels", json_pack("{s:s}", "quorate.canary", "true"));
 	else if (reader_accept(r, "port"))
 		m->port = reader_number(r);
+	else if (reader_accept(r, "hosts"))
+		read_hosts(r, m);
 	else if (reader_accept(r, "domain"))
 		snprintf(m->domain, sizeof(m->domain), "%s", reader_next(r));
 	else if (reader_accept(r, "network"))
@@ -255,6 +275,9 @@ static void read_at(struct reader *r)
 	case 0:
 		step->what = AT_TARGET;
 		step->monitor = reader_monitor(r);
+		step->host = reader_accept(r, "host") ? reader_number(r) : 0;
+		if (step->host > HOST_LIST_MAX)
+			reader_fail(r, "hosts are 1 to %d", HOST_LIST_MAX);
 		step->view = view(r);
 		break;
 	case 1:
@@ -305,7 +328,9 @@ static void read_at(struct reader *r)
 		step->words = reader_words(r, 2, 2);
 		break;
 	case 11:
-		step->what = reader_accept(r, "fail") ? AT_CHANNELS_FAIL : AT_CHANNELS_WORK;
+		step->what = reader_accept(r, "fail")  ? AT_CHANNELS_FAIL
+			     : reader_accept(r, "err") ? AT_CHANNELS_ERR
+						       : AT_CHANNELS_WORK;
 		if (step->what == AT_CHANNELS_WORK)
 			reader_need(r, "work");
 		break;

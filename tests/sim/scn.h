@@ -12,18 +12,19 @@
  *                [failures WINDOW WARNING% CRITICAL%] [slow_is_down] [parent NAME]
  *                [organization NUMBER] (1 is the default one) [network NUMBER] (default: its own) [canary]
  *                [second_opinion|no_second_opinion] [dispute 1m] [same_seats] (as the first monitor)
- *                [port 22] (a tcp check instead of http) [domain NAME] (of its host; default: its own)
+ *                [hosts 3] (listed in the monitor) [port 22] (a tcp check instead of http) [domain NAME] (of its host; default: its own)
  *   monitors N [the same]          named m1 to mN; Q and U: majority, a number or a percentage
  *   webhook                        coordinator.yml has the channel "ops"
  *   latency 80ms                   of a check
  *   end 30m                        default: ten minutes after the last step
  *
- * what happens (VIEW: up, down [refused|status|403|429|nxdomain|timeout] [[except] one in N [round-robin]],
+ * what happens (VIEW: up, down [refused|status|404|403|429|nxdomain|timeout] [[except] one in N [round-robin]],
  * slow|paints_late warning|critical; one in N: of the checks only, by chance; "down … above one per 1s": the
  * target serves one check in that time, and fails the others; "beyond 12 a minute": the same for all
  * targets of its network together, and after "sees" a proxy that passes so many checks on):
  *
  *   at 10m target NAME|all VIEW
+ *   at 10m target NAME host 2 VIEW|redirects|unchecked     one of its listed hosts
  *   at 10m probe 2 sees NAME|all VIEW|again          a broken path, only from there; "again" ends it
  *   at 10m probe 2 lies VIEW                         about everything
  *   at 10m probe 2 flaps|honest
@@ -38,7 +39,7 @@
  *                                                    region 2 with, or without, a seat on the first monitor
  *   at 10m monitor NAME revise                       a new revision
  *   at 10m maintenance NAME|all for 20m
- *   at 10m channels fail|work                        deliveries to all inboxes time out
+ *   at 10m channels fail|err|work                    deliveries to all inboxes time out, or get status 503
  *   at 10m coordinator restart [for 20s]
  *   at 10m coordinator hold 30s                      its loop has stalled, which delays all decisions for so long
  *
@@ -97,6 +98,7 @@ struct scn_monitor {
 	json_t *options; /* as in the API */
 	int network;     /* 0: its own */
 	int port;
+	int hosts; /* 0: it lists none */
 	bool same_seats;
 };
 
@@ -111,6 +113,7 @@ struct scn_view {
 	int slow;         /* enum severity of THRESHOLD_SLOW */
 	int every;        /* down at one of so many checks, by chance; 0: always */
 	bool in_turn;     /* not by chance, but by the number of the probe's check */
+	bool redirects;   /* to another server */
 	bool is_inverted; /* up at that check, and down at the others */
 };
 
@@ -148,6 +151,7 @@ enum scn_what {
 	AT_PRESS,       /* words */
 	AT_JOB,         /* words */
 	AT_CHANNELS_FAIL,
+	AT_CHANNELS_ERR,
 	AT_CHANNELS_WORK,
 };
 
@@ -159,6 +163,7 @@ struct scn_step {
 	int64_t at_ms;
 	enum scn_what what;
 	int probe, monitor;
+	int host; /* of the monitor, from 1; 0: the whole target */
 	struct scn_view view;
 	int64_t duration_ms;
 	json_t *words;

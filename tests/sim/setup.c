@@ -105,8 +105,7 @@ const struct registered_probe *setup_add_probes(const struct scn *s, uint64_t se
 	return probes;
 }
 
-/* The target has another path in each revision. */
-static json_t *definition(int monitor)
+json_t *setup_definition(int monitor)
 {
 	int port = scn->monitor[monitor].port;
 	const char *own = scn->monitor[monitor].domain, *domain = *own ? own : "example";
@@ -124,7 +123,7 @@ void setup_add_monitors(void)
 {
 	for (being_added = 0; being_added < scn->n_monitors; being_added++)
 		monitor_ids[being_added] =
-			id_in(client_call(definition(being_added), "POST " V1 "/monitors"));
+			id_in(client_call(setup_definition(being_added), "POST " V1 "/monitors"));
 	being_added = SCN_ALL;
 }
 
@@ -132,7 +131,7 @@ void setup_revise(int monitor)
 {
 	char id[ID_TEXT_SIZE];
 
-	json_decref(client_call(definition(monitor), "PUT " V1 "/monitors/%s",
+	json_decref(client_call(setup_definition(monitor), "PUT " V1 "/monitors/%s",
 		id_format(&monitor_ids[monitor], id)));
 }
 

@@ -12,6 +12,8 @@ struct registered_probe {
 
 /* Registers the regions and probes of S, which is borrowed. SEED decides on seats and phases. */
 const struct registered_probe *setup_add_probes(const struct scn *s, uint64_t seed);
+/* The monitor as the API takes it; a new reference. Its target has another path in each revision. */
+json_t *setup_definition(int monitor);
 void setup_add_monitors(void);
 void setup_revise(int monitor);
 void setup_maintain(int monitor, int64_t for_ms);

@@ -246,6 +246,7 @@ OBJECT(alert) = {
 	{"recovery?", "object&evidence", "The quorum and the votes that closed it."},
 	{"receivers?", "[receiver]", "The channels of its organization that receive it."},
 	{"lacks_route?", "boolean", "It is an outage that no route selects."},
+	{"lacks_details?", "boolean", "Only in a message to a channel that routes name for other monitors: it has no target, reason, memo or comments."},
 	{"reaches_nobody?", "boolean", "No channel has received it, and no route will send it."},
 	{"follows_outages?", "boolean", "Of an objective: it does not escalate, because its outages are acknowledged, muted or in maintenance."},
 	{"seen_by_customer?", "boolean", "Its latest acknowledgement is the customer's, and does not stop the provider's escalation. Not in events, nor for customers."},

@@ -50,7 +50,8 @@
  *    nobody. A channel on which another alert stands in for it gets no opening, and counts as
  *    reached. An outage that neither a route nor an unrouted channel for people takes goes to the
  *    channels of *last resort*: quietly to those that inform, and if there is none, to those that
- *    wake, after UNINFORMED_WAKE_MS.
+ *    wake, after UNINFORMED_WAKE_MS, unless a route takes it at other hours. A channel that only
+ *    other routes name is an *outsider*, and gets no details.
  * 7. While an alert is suspended, its recipients get only actions of people, such as comments, and
  *    its closing. If it has changed meanwhile, they get one update when that ends.
  * 8. An alert that opens as `regional` is delayed for people. For a channel that `waits`, no clock
@@ -147,8 +148,9 @@ struct planner_target {
 	bool waits;
 	/* It gets the outages that no route takes (law 6). */
 	bool is_last_resort;
-	bool foreign;  /* it belongs to the provider, and only foreign routes name it */
-	bool is_pager; /* it opens an incident for each alert */
+	bool is_routed; /* a route names it, which may be one for another organization */
+	bool foreign;   /* it belongs to the provider, and only foreign routes name it */
+	bool is_pager;  /* it opens an incident for each alert */
 	enum planner_reach reach;
 	unsigned named_kinds; /* 1 << kind for each kind in its option `kinds` */
 	uint32_t address;     /* a hash of its destination; 0: unknown */
@@ -282,6 +284,7 @@ struct planner_recipient {
 	bool foreign;
 	bool unwoken;     /* it can be paged, but was not for the current state of the alert */
 	bool unreachable; /* the last delivery to it was rejected */
+	bool is_outsider; /* it gets no details (law 6) */
 	bool joined;      /* it was paged early, together with another alert (law 12) */
 	/* For the caller: the key of a pager incident that several alerts share; 0: none. */
 	int64_t incident;
@@ -365,6 +368,7 @@ struct planner_mark {
 	struct planner_recipient *recipient;
 	size_t visit;
 	bool named, can_wake;
+	bool is_named_later; /* by a route that selects the alert at other hours */
 };
 
 struct planner_result {

@@ -217,6 +217,8 @@ void planner_begin_critical_phase(struct planner_pass *r);
 /* ---- planner_routes.c */
 /* Whether routes of the provider match. *HAS_UNSHARED: one of them has no `shared_ack`. */
 bool planner_matches_provider_route(struct planner_pass *r, bool *has_unshared);
+/* Whether a route selects the alert at other hours. Sets `is_named_later` for its targets. */
+bool planner_find_later_routes(struct planner_pass *r);
 /* Plans the messages of the unrouted channels, and of all routes that match. */
 void planner_visit_all(struct planner_pass *r);
 

@@ -367,12 +367,15 @@ static struct planner_recipient *find_or_add_recipient(
 			.address = channel->address,
 			.foreign = channel->foreign,
 			.unwoken = channel->reach >= REACH_BOTH,
+			.is_outsider = channel->is_routed,
 			.relieved = true};
 	}
 	struct planner_recipient *recipient = mark->recipient;
 	if (!mark->named)
 		recipient->reminders = recipient->customer_links = false;
 	mark->named = true;
+	if (!r->result.lacks_route || mark->is_named_later)
+		recipient->is_outsider = false;
 	if (reaches_provider(route, channel))
 		recipient->is_provider_staff = true;
 	if (!route || route->recoveries)
@@ -547,11 +550,12 @@ void planner_visit_last_resort(struct planner_pass *r)
 
 	if (r->alert->last_resort == LAST_RESORT_NONE || !is_left_out(r))
 		return;
+	bool is_taken_later = planner_find_later_routes(r);
 	r->result.lacks_route = true;
 	for (size_t i = 0; i < r->routing->n_targets; i++)
 		if (targets[i].is_last_resort && targets[i].reach != REACH_WAKES)
 			visit_without_route(r, i);
-	if (r->informs[0] || r->alert->last_resort != LAST_RESORT_ALL)
+	if (r->informs[0] || is_taken_later || r->alert->last_resort != LAST_RESORT_ALL)
 		return;
 	for (size_t i = 0; i < r->routing->n_targets; i++)
 		if (targets[i].is_last_resort && targets[i].reach == REACH_WAKES)

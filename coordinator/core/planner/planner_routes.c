@@ -70,19 +70,55 @@ static bool selects_outage(const struct planner_pass *r, const struct planner_ro
 	       has_reason(&route->reasons, o->reason, o->blocked);
 }
 
-static bool route_matches(struct planner_pass *r, const struct planner_route *route)
+/* Whether ROUTE selects the alert, regardless of its hours. */
+static bool route_selects(const struct planner_pass *r, const struct planner_route *route)
 {
 	for (size_t i = 0; i < route->labels.n; i++)
 		if (!has_label(r->alert, &route->labels.item[i]))
 			return false;
-	if (!selector_matches(route->severities, r->severities) ||
-		!has_service(r->alert, &route->services) ||
-		!(selects_alert(r, route, r->people_kinds) || selects_outage(r, route)))
+	return selector_matches(route->severities, r->severities) &&
+	       has_service(r->alert, &route->services) &&
+	       (selects_alert(r, route, r->people_kinds) || selects_outage(r, route));
+}
+
+static bool route_matches(struct planner_pass *r, const struct planner_route *route)
+{
+	if (!route_selects(r, route))
 		return false;
 	if (!route->has_hours)
 		return true;
 	rerun_at_boundary(r, &route->hours);
 	return span_at(&route->hours, r->now_wall_ms) != NULL;
+}
+
+static void mark_named_later(struct planner_pass *r, size_t index)
+{
+	const struct planner_target *target = &r->routing->targets[index];
+
+	if (r->marks[index].is_named_later)
+		return;
+	r->marks[index].is_named_later = true;
+	for (size_t k = 0; k < target->members.n; k++)
+		mark_named_later(r, target->members.item[k]);
+	for (size_t k = 0; k < target->shifts.n; k++)
+		mark_named_later(r, target->shifts.item[k].target);
+}
+
+bool planner_find_later_routes(struct planner_pass *r)
+{
+	bool has_one = false;
+
+	for (size_t i = 0; i < r->routing->n_routes; i++) {
+		const struct planner_route *route = &r->routing->routes[i];
+		if (route->fallback || !route->has_hours || !route_selects(r, route) ||
+			span_at(&route->hours, r->now_wall_ms))
+			continue;
+		has_one = true;
+		for (size_t k = 0; k < route->n_steps; k++)
+			for (size_t m = 0; m < route->steps[k].to.n; m++)
+				mark_named_later(r, route->steps[k].to.item[m]);
+	}
+	return has_one;
 }
 
 bool planner_matches_provider_route(struct planner_pass *r, bool *has_unshared)

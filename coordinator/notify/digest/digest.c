@@ -291,6 +291,7 @@ static json_t *make_entry(
 	copy_member(entry, json_object_get(body, "data"), "muted_by_customer");
 	copy_member(entry, json_object_get(body, "data"), "still_failing");
 	copy_member(entry, json_object_get(body, "data"), "lacks_route");
+	copy_member(entry, json_object_get(body, "data"), "lacks_details");
 	if (member_enum(body, "type", event_type_names, EVENT_UNKNOWN) == EVENT_ACKNOWLEDGED) {
 		copy_member(entry, json_object_get(body, "data"), "acknowledged_at");
 		copy_member(entry, json_object_get(body, "data"), "acknowledged_by");

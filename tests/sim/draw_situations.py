@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: MIT
+"""usage: draw_situations.py DIRECTORY SEED COUNT     writes COUNT random scenarios of each situation below.
+
+The histories of tests/whole have one wait for all monitors, no hours and no hosts. These draw what they cannot: the installation, the times and
+a restart. Each states what people must receive, by the manual.
+"""
+import json
+import os
+import random
+import sys
+import time
+from collections.abc import Callable
+
+INBOX = "https://inbox.example/"
+ORIGIN_S = 35200  # the time of day at which a scenario begins, in UTC
+CHECKS_S = 60  # for timeouts, the confirmation and the check before a page
+
+
+class Scenario:
+    def __init__(self, rng: random.Random) -> None:
+        self.rng, self.now_s = rng, 2
+        self.probes, self.interval_s, self.wait_s = rng.choice((1, 3, 3, 5)), rng.choice((20, 30, 60)), rng.choice((60, 120, 120, 300))
+        self.world, self.steps = [f"probes {self.probes} regions"], list[str]()
+
+    def monitor(self, name: str, options: str = "", wait_s: int | None = None) -> None:
+        self.world.append(f"monitor {name} interval {self.interval_s}s wake_after {wait_s or self.wait_s}s network 1 {options}")
+
+    def do(self, step: str, *expectations: str) -> None:
+        self.steps += [f"at {self.now_s}s {step}", *(f"expect {one}" for one in expectations)]
+
+    def wait(self, least_s: int, more_s: int = 30) -> None:
+        self.now_s += least_s + self.rng.randrange(more_s + 1)
+
+    def wait_for_page(self) -> None:
+        self.wait(self.wait_s + self.interval_s + CHECKS_S)
+
+    def maybe_restart(self) -> None:
+        if self.rng.random() < 0.3:
+            self.do("coordinator restart")
+            self.wait(2 * CHECKS_S)
+
+    def receivers(self, chats: list[str], pagers: list[str], routes: list[dict[str, object]], **more: object) -> None:
+        channels: list[dict[str, object]] = [{"name": name, "slack": {"secret": name}, "digest": "0s"} for name in chats]
+        channels += [{"name": name, "pagerduty": {"secret": "key"}, "events_url": INBOX + name} for name in pagers]
+        for name, value in [("key", "c" * 32), *((name, INBOX + name) for name in chats)]:
+            self.do(f'api PUT /secrets/{name} {{"value":"{value}"}}')
+        self.do("api PUT /receivers/default " + json.dumps({"channels": channels, "routes": routes, **more}, separators=(",", ":")))
+        self.wait(300)
+
+    def text(self) -> str:
+        return "\n".join([*self.world, *self.steps, f"end {self.now_s + 1}s", ""])
+
+
+def outage_before_hours(s: Scenario) -> None:
+    """A team has only a pager, which a route names at certain hours. An earlier outage pages when they begin."""
+    begins_s = 60 * s.rng.randrange(45, 90) - ORIGIN_S % 60
+    hours = {"every": ["day"], "at": time.strftime("%H:%M", time.gmtime(ORIGIN_S + begins_s)), "for": "8h", "zone": "UTC"}
+    s.monitor("shop")
+    s.receivers([], ["pager"], [{"name": "office", **hours, "to": ["pager"]}])
+    s.do("target shop down " + s.rng.choice(("refused", "status", "timeout")))
+    s.wait(60, 900)
+    s.maybe_restart()
+    s.now_s = begins_s - 2
+    s.do("inbox pager", "exactly 0 items")
+    s.wait(s.interval_s + CHECKS_S)
+    s.do("inbox pager", "exactly 1 item event_action=trigger")
+
+
+def outage_without_route(s: Scenario) -> None:
+    """A chat that a route names for another service learns only the name and the case. Other chats get the details."""
+    s.monitor("ledger")
+    s.do("quorate monitor set ledger --memo runbook --no-wait")
+    to = s.rng.choice(("partner", "partners"))
+    first: dict[str, object] = {"to": [to]}
+    later: dict[str, object] = {"to": ["pager"], "then": [{"after": "5m", "to": [to]}]}
+    route = s.rng.choice((first, later)) | {"name": "shop", "services": ["shop"]}
+    s.receivers(["partner", "team"], ["pager"], [route], groups=[{"name": "partners", "members": ["partner"]}])
+    s.do("target ledger down status")
+    s.wait_for_page()
+    s.maybe_restart()
+    s.do('api POST /alerts/CASE/comment {"comment":"confidential"}')
+    if s.rng.random() < 0.5:
+        s.do("quorate route add rest --to team")
+    s.wait(10)
+    s.do("target ledger up")
+    s.wait(s.interval_s + CHECKS_S)
+    details = ("runbook", "confidential", "site0", "503", "/ack/")
+    s.do("inbox partner", "exactly 2 items ~ledger", 'output "no route selects this monitor"', *(f'no output "{one}"' for one in details))
+    s.do("inbox team", *(f'output "{one}"' for one in details))
+
+
+SITUATIONS: list[Callable[[Scenario], None]] = [
+    outage_before_hours, outage_without_route]
+
+
+def main(directory: str, seed: int, count: int) -> None:
+    os.makedirs(directory, exist_ok=True)
+    for situation in SITUATIONS:
+        for number in range(seed, seed + count):
+            scenario = Scenario(random.Random(number))
+            situation(scenario)
+            with open(os.path.join(directory, f"{situation.__name__}-{number}.scn"), "w") as file:
+                file.write(f"# {situation.__doc__}\n{scenario.text()}")
+
+
+if __name__ == "__main__":
+    main(sys.argv[1], int(sys.argv[2]), int(sys.argv[3]))
