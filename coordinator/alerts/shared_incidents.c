@@ -3,6 +3,7 @@
 
 #include "coordinator/alerts/causes.h"
 #include "coordinator/alerts/provider.h"
+#include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -17,6 +18,12 @@
  */
 #define PAGE_COVERS_MS (5 * MINUTE_MS)
 
+/* How a monitor fails. It is all zero if the check has got no response. */
+struct failure {
+	enum reason reason;
+	int status;
+};
+
 struct shared_incident {
 	int64_t key, opened_wall_ms;
 	/*
@@ -28,7 +35,9 @@ struct shared_incident {
 	int n[ALERT_CLOSED + 1];     /* the number of its alerts in each state */
 	bool is_partial;             /* one of them has reported a partial outage */
 	char *host;                  /* "": its alerts have different hosts */
-	struct cause_member member;  /* in alerts.incidents_by_host */
+	struct failure *failures;    /* with which its alerts have joined, each once */
+	size_t n_failures;
+	struct cause_member member; /* in alerts.incidents_by_host */
 	UT_hash_handle hh;
 };
 
@@ -64,6 +73,42 @@ static const struct incident_share *find_share(const struct incident_share *list
 	return list;
 }
 
+static struct failure failure_of(const struct alerts *a, const struct open_alert *alert)
+{
+	/* The reason of a flapping or undetermined alert is not that of its checks. */
+	const char *code = alert_traits(alert->kind)->outage
+				   ? nullptr
+				   : alerts_outage(a, &alert->subject).reason;
+	if (!code)
+		code = alert->doc.reason.code;
+	enum reason reason = reason_find(code ? code : "");
+
+	if (reason_lacks_response(reason))
+		return (struct failure){};
+	json_t *observed = json_block_load(&alert->doc.observed);
+	struct failure failure = {reason, (int)value_int(observed, "status", 0)};
+	json_decref(observed);
+	return failure;
+}
+
+static bool has_failure(const struct shared_incident *incident, struct failure failure)
+{
+	for (size_t i = 0; i < incident->n_failures; i++)
+		if (incident->failures[i].reason == failure.reason &&
+			incident->failures[i].status == failure.status)
+			return true;
+	return false;
+}
+
+static void add_failure(struct shared_incident *incident, struct failure failure)
+{
+	if (has_failure(incident, failure))
+		return;
+	incident->failures =
+		mem_resize(incident->failures, incident->n_failures + 1, sizeof(failure));
+	incident->failures[incident->n_failures++] = failure;
+}
+
 /* BEFORE is the share that the new one replaces, or NULL. */
 static void add_share(struct alerts *a, struct open_alert *alert,
 	const struct planner_recipient *one, const struct incident_share *before)
@@ -87,6 +132,9 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 	incident->opened_wall_ms = min_i64(incident->opened_wall_ms, one->at_wall_ms);
 	if (outage_is_partial_kind(alert->kind))
 		incident->is_partial = true;
+	/* A detached episode has no reason. */
+	if (!before && alert->doc.reason.code)
+		add_failure(incident, failure_of(a, alert));
 	*share = (struct incident_share){.incident = incident,
 		.state = provider_state_for_recipient(alert, one),
 		.next = alert->shares};
@@ -108,6 +156,7 @@ static void free_share(struct alerts *a, struct incident_share *share)
 		return;
 	cause_index_set(&a->incidents_by_host, &incident->member, incident, NULL);
 	HASH_DEL(a->incidents, incident);
+	free(incident->failures);
 	free(incident->host);
 	free(incident);
 }
@@ -197,8 +246,29 @@ static bool may_be_same_partial_outage(
 }
 
 /*
- * Returns the key of the host's newest incident at the recipient ONE, if its page also counts for
- * the outage O of ALERT; otherwise 0.
+ * Returns the key of NEWEST or of another incident of its host, if the page of that incident has
+ * described the outage O of ALERT; otherwise 0. The failures of a partial outage vary by chance.
+ */
+static int64_t find_page_for_same_failure(const struct alerts *a, const struct open_alert *alert,
+	const struct outage *o, const struct shared_incident *newest, int64_t wall_ms)
+{
+	const struct failure failure = failure_of(a, alert);
+	const struct shared_incident *incident = newest;
+
+	for (int i = 0; i < CAUSE_VISITS_MAX && (i == 0 || incident != newest); i++) {
+		bool is_partial = incident == newest && (incident->is_partial || o->is_partial);
+		if (incident->n[ALERT_OPEN] > 0 &&
+			page_covers_outage(o, incident->opened_wall_ms, wall_ms) &&
+			(is_partial || has_failure(incident, failure)))
+			return incident->key;
+		incident = incident->member.prev->owner;
+	}
+	return 0;
+}
+
+/*
+ * Returns the key of an incident of the host at the recipient ONE, if its page also counts for the
+ * outage O of ALERT; otherwise 0.
  */
 static int64_t join_earlier_incident(const struct alerts *a, struct open_alert *alert,
 	const struct outage *o, struct planner_recipient *one)
@@ -209,9 +279,9 @@ static int64_t join_earlier_incident(const struct alerts *a, struct open_alert *
 	free(name);
 	if (!newest || !*causes_host(alert))
 		return 0;
-	if (newest->n[ALERT_OPEN] > 0 &&
-		page_covers_outage(o, newest->opened_wall_ms, one->at_wall_ms))
-		return newest->key;
+	int64_t key = find_page_for_same_failure(a, alert, o, newest, one->at_wall_ms);
+	if (key != 0)
+		return key;
 	/*
 	 * Join also if this partial outage was suspected before the incident opened. Only a few
 	 * monitors of a host get extra checks, so the others confirm the same outage much later.

@@ -6,8 +6,9 @@
  * open until the pager responds. An incident ends when no alert or detached episode is left in it.
  *
  * An outage that missed the grouped page joins the incident of its host when it is due to page,
- * provided that it began before the incident opened. A later outage never joins, because the
- * incident may be acknowledged in the pager. Only the incident keys are stored, in the histories.
+ * provided that it began before the incident opened, and fails in the same way. Another outage never
+ * joins, because the incident may be acknowledged in the pager. Only the incident keys are stored,
+ * in the histories.
  */
 #ifndef QUORATE_ALERTS_SHARED_INCIDENTS_H
 #define QUORATE_ALERTS_SHARED_INCIDENTS_H

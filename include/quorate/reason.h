@@ -178,6 +178,8 @@ extern const char *const reason_class_names[]; /* ok down warning internal */
 /* These functions abort on a value outside the table, which is a programming error. */
 const char *reason_code(enum reason reason);
 enum reason_class reason_class(enum reason reason);
+/* Whether the check has failed because the connection did, or because the time ran out. */
+bool reason_lacks_response(enum reason reason);
 const char *reason_text_en(enum reason reason);
 const char *reason_text_ja(enum reason reason);
 /* Returns REASON_COUNT when CODE is not in the table (a newer peer may know more than we do). */

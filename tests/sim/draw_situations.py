@@ -89,8 +89,23 @@ def outage_without_route(s: Scenario) -> None:
     s.do("inbox team", *(f'output "{one}"' for one in details))
 
 
+def outage_after_neighbors_page(s: Scenario) -> None:
+    """An outage begins before the page for its server, but is reported after it. It joins that page only if it looks the same."""
+    first, second = (s.rng.choice(("refused", "timeout", "status", "404")) for _ in range(2))
+    s.wait_s, s.interval_s = 120, 20
+    s.monitor("blog")
+    s.monitor("shop", "after 200s")
+    s.receivers(["chat"], ["pager"], [])
+    s.do("target blog down " + first)
+    s.wait(20, 40)
+    s.do("target shop down " + second)
+    s.wait(200 + s.interval_s + 2 * CHECKS_S)
+    is_same = first == second or {first, second} == {"refused", "timeout"}
+    s.do("inbox pager", f"exactly {1 if is_same else 2} items by dedup_key event_action=trigger")
+
+
 SITUATIONS: list[Callable[[Scenario], None]] = [
-    outage_before_hours, outage_without_route]
+    outage_before_hours, outage_without_route, outage_after_neighbors_page]
 
 
 def main(directory: str, seed: int, count: int) -> None:

@@ -26,40 +26,19 @@ void dispute_resolve_policy(const struct quorum_policy *policy, struct watch_rul
 
 bool dispute_is_path_error(const struct vote *vote)
 {
+	if (reason_lacks_response((enum reason)vote->reason))
+		return true;
 	switch ((enum reason)vote->reason) {
 	/* Names: each probe has its own resolver. */
 	case REASON_DNS_NXDOMAIN:
 	case REASON_DNS_NO_ADDRESS:
 	case REASON_DNS_SERVFAIL:
 	case REASON_DNS_REFUSED:
-	case REASON_DNS_TIMEOUT:
 	case REASON_DNS_BAD_RESPONSE:
 	case REASON_DNS_FORBIDDEN_ADDRESS:
-	case REASON_DNS_UNREACHABLE:
 	case REASON_DNS_TRUNCATED:
-	/* Connections */
-	case REASON_L3_NO_ROUTE:
-	case REASON_L3_HOST_UNREACHABLE:
-	case REASON_L3_PROHIBITED:
-	case REASON_L3_TTL_EXCEEDED:
-	case REASON_L3_FRAGMENTATION_NEEDED:
-	case REASON_L3_NO_REPLY:
-	case REASON_TCP_REFUSED:
-	case REASON_TCP_RESET:
-	case REASON_TCP_CLOSED_EARLY:
-	case REASON_TCP_FAILED:
-	case REASON_UDP_REFUSED:
-	case REASON_TLS_CLOSED_EARLY:
-	case REASON_HTTP_NO_RESPONSE:
+	/* A proxy is part of the path. */
 	case REASON_HTTP_PROXY:
-	/* Timeouts */
-	case REASON_TCP_TIMEOUT:
-	case REASON_UDP_NO_ANSWER:
-	case REASON_TLS_TIMEOUT:
-	case REASON_HTTP_TIMEOUT:
-	case REASON_BROWSER_TIMEOUT:
-	case REASON_CONTENT_TIMEOUT:
-	case REASON_PROGRAM_TIMEOUT:
 	/* Thresholds that a bad path can cross, with `counts_as: down` */
 	case REASON_L3_LOSS:
 	case REASON_SLOW_RESPONSE:
