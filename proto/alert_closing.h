@@ -29,6 +29,8 @@
 #define CLOSED_PER_MONITOR             "each monitor that cannot be judged gets its own alert"
 /* Only in the closing that a removed pager gets while the alert stays open. */
 #define CLOSED_CHANNEL_REMOVED "this channel was removed"
+/* Likewise for a pager whose incident the alert has only joined. */
+#define CLOSED_INCIDENT_OVER "the outage that paged this channel is over"
 /* An alert, such as `flapping`, has ended although its monitor is down. */
 #define CLOSED_WHILE_DOWN "the monitor is down"
 /* The same for `slow` and `loss`, which also end like this while the monitor flaps or is

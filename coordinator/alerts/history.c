@@ -203,6 +203,7 @@ static json_t *stored_recipient(const struct planner_recipient *one)
 	if (one->incident != 0)
 		json_object_set_new(out, "incident", json_integer(one->incident));
 	put_flag(out, "joined", one->joined);
+	put_flag(out, "early", one->is_early);
 	put_flag(out, "outsider", one->is_outsider);
 	put_flag(out, "foreign", one->foreign);
 	put_flag(out, "provider", one->is_provider_staff);
@@ -336,6 +337,7 @@ static void add_recipients(struct planner_history *h, const json_t *list)
 				.address = (uint32_t)read_integer(one, "address"),
 				.incident = read_integer(one, "incident"),
 				.joined = read_flag(one, "joined"),
+				.is_early = read_flag(one, "early"),
 				.is_outsider = read_flag(one, "outsider"),
 				.foreign = read_flag(one, "foreign"),
 				.is_provider_staff = read_flag(one, "provider"),

@@ -20,6 +20,7 @@ struct plan_inputs {
 	int64_t muted_until_wall_ms; /* 0: not muted */
 	uint64_t routing_number;     /* changes when the routing is rebuilt */
 	struct id root;              /* the parent that is down, or else the subject */
+	size_t n_abandoned;          /* of its incidents (shared_incidents.h) */
 	size_t n_spared;             /* pagers that get another alert instead (stand_ins.h) */
 };
 

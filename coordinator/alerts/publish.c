@@ -123,14 +123,15 @@ static bool queue_for_pager(struct publication *p, struct store_batch *b, const 
 	if (!one)
 		return false;
 	json_t *incident = shared_incidents_encode(p->alerts, alert, *channel);
-	char *own_data = NULL, removed[] = CLOSED_CHANNEL_REMOVED;
+	char *own_data = NULL, removed[] = CLOSED_CHANNEL_REMOVED,
+	     abandoned[] = CLOSED_INCIDENT_OVER;
 
 	message.incident = incident;
 	message.repeats_trigger = message.type == EVENT_OPENED && one->repeats_opening;
 	/* Without a reason, the closing would report a recovery. */
-	if (message.type == EVENT_CLOSED && one->is_removed_pager &&
+	if (message.type == EVENT_CLOSED && (one->is_removed_pager || one->is_abandoned) &&
 		message.alert.state != ALERT_CLOSED) {
-		message.alert.closed_because = removed;
+		message.alert.closed_because = one->is_removed_pager ? removed : abandoned;
 		data = own_data = alert_text(&message.alert);
 	}
 	bool is_separate = incident || message.repeats_trigger || own_data;

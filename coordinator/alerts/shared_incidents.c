@@ -24,6 +24,15 @@ struct failure {
 	int status;
 };
 
+/* Whether an alert keeps its incident open. */
+enum standing : uint8_t {
+	STANDING_DUE,   /* it would have paged by itself */
+	STANDING_EARLY, /* its own wait is not over */
+	STANDING_LEFT,  /* it is no longer routed to the pager */
+	STANDING_GONE,  /* it was closed by hand */
+	STANDING_COUNT,
+};
+
 struct shared_incident {
 	int64_t key, opened_wall_ms;
 	/*
@@ -31,11 +40,13 @@ struct shared_incident {
 	 * pending.
 	 */
 	int64_t repaged_wall_ms;
-	int64_t total_paged_wall_ms; /* the newest page for a total outage on its host */
-	int n[ALERT_CLOSED + 1];     /* the number of its alerts in each state */
-	bool is_partial;             /* one of them has reported a partial outage */
-	char *host;                  /* "": its alerts have different hosts */
-	struct failure *failures;    /* with which its alerts have joined, each once */
+	int64_t total_paged_wall_ms;  /* the newest page for a total outage on its host */
+	int n[ALERT_CLOSED + 1];      /* the number of its alerts in each state */
+	int standing[STANDING_COUNT]; /* the same for each standing */
+	bool has_lost_alert;
+	bool is_partial;          /* one of them has reported a partial outage */
+	char *host;               /* "": its alerts have different hosts */
+	struct failure *failures; /* with which its alerts have joined, each once */
 	size_t n_failures;
 	struct cause_member member; /* in alerts.incidents_by_host */
 	UT_hash_handle hh;
@@ -45,6 +56,7 @@ struct shared_incident {
 struct incident_share {
 	struct shared_incident *incident;
 	enum alert_state state;
+	enum standing standing;
 	bool is_page_pending; /* the alert's page was retracted, or has to wait */
 	struct incident_share *next;
 };
@@ -141,6 +153,11 @@ static void add_share(struct alerts *a, struct open_alert *alert,
 	share->is_page_pending = one->unwoken && share->state == ALERT_OPEN;
 	if (share->is_page_pending && !(before && before->is_page_pending))
 		incident->repaged_wall_ms = 0;
+	share->standing = share->state == ALERT_CLOSED ? STANDING_GONE
+			  : one->is_left               ? STANDING_LEFT
+			  : one->is_early              ? STANDING_EARLY
+						       : STANDING_DUE;
+	incident->standing[share->standing]++;
 	incident->n[share->state]++;
 	alert->shares = share;
 }
@@ -149,6 +166,7 @@ static void free_share(struct alerts *a, struct incident_share *share)
 {
 	struct shared_incident *incident = share->incident;
 
+	incident->standing[share->standing]--;
 	incident->n[share->state]--;
 	free(share);
 	if (incident->n[ALERT_OPEN] + incident->n[ALERT_ACKNOWLEDGED] + incident->n[ALERT_CLOSED] >
@@ -173,7 +191,35 @@ void shared_incidents_recount(struct alerts *a, struct open_alert *alert)
 	}
 	for (; old; old = next) {
 		next = old->next;
+		if (!find_share(alert->shares, old->incident->key))
+			old->incident->has_lost_alert = true;
 		free_share(a, old);
+	}
+}
+
+/* A change of the routing alone ends no incident: its alerts follow law 2 of planner.h. */
+static bool is_abandoned(const struct shared_incident *incident)
+{
+	return incident->standing[STANDING_DUE] == 0 &&
+	       (incident->standing[STANDING_LEFT] == 0 || incident->standing[STANDING_GONE] > 0 ||
+		       incident->has_lost_alert);
+}
+
+size_t shared_incidents_count_abandoned(const struct open_alert *alert)
+{
+	size_t n = 0;
+
+	for (const struct incident_share *share = alert->shares; share; share = share->next)
+		n += is_abandoned(share->incident);
+	return n;
+}
+
+void shared_incidents_mark_abandoned(const struct open_alert *alert, struct planner_history *h)
+{
+	for (size_t i = 0; i < h->n_recipients; i++) {
+		const struct incident_share *share =
+			find_share(alert->shares, h->recipients[i].incident);
+		h->recipients[i].is_abandoned = share && is_abandoned(share->incident);
 	}
 }
 

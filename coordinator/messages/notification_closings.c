@@ -37,6 +37,7 @@ static const char *const closings[][NOTIFICATION_LANGUAGES] = {
 	{CLOSED_MONITORS_CHANGED, "影響を受けていたモニターが一時停止、変更、または削除されました"},
 	{CLOSED_PER_MONITOR, "判定できないモニターごとにアラートが発生します"},
 	{CLOSED_BY_PROBE_ALERT, "失敗の原因はプローブのアラートで報告されています"},
+	{CLOSED_INCIDENT_OVER, "このチャネルを呼び出した停止は終了しました"},
 	{CLOSED_CHANNEL_REMOVED, "このチャネルが削除されました"},
 	{CLOSED_OUT_OF_SERVICE, "プローブが運用から外されました"},
 };

@@ -11,6 +11,7 @@ const struct stored_field *stored_fields(void)
 		{STORE_PICTURE, "public", SINCE_ANY},
 		{STORE_ALERT_KIND, "lacks_details", SINCE_ANY},
 		{STORE_NOTIFIED, "outsider", SINCE_ANY},
+		{STORE_NOTIFIED, "early", SINCE_ANY},
 		{0},
 	};
 	// clang-format on

@@ -104,8 +104,39 @@ def outage_after_neighbors_page(s: Scenario) -> None:
     s.do("inbox pager", f"exactly {1 if is_same else 2} items by dedup_key event_action=trigger")
 
 
+def neighbor_that_would_not_page(s: Scenario) -> None:
+    """An incident ends with the outage that has paged, if its other member has a longer wait or has moved. That one pages later."""
+    case = s.rng.choice(("waits", "moves", "stays"))
+    s.monitor("shop")
+    s.monitor("test", wait_s=3600 if case == "waits" else None)
+    s.receivers(["chat"], ["pager", "other"], [{"name": "theirs", "services": ["other"], "to": ["other"]},
+                                               {"name": "ours", "default": True, "to": ["chat", "pager"]}])
+    began_s = s.now_s
+    s.do("target test down status")
+    s.wait(0, 5 if case != "waits" else 300)
+    s.do("target shop down status")
+    s.wait_for_page()
+    s.do("inbox pager", "exactly 1 item by dedup_key event_action=trigger")
+    if case == "moves":
+        s.do("quorate monitor set test --service other --no-wait")
+    s.wait(10, 200)
+    s.maybe_restart()
+    s.do("inbox pager", "exactly 0 items event_action=resolve")
+    s.do("target shop up")
+    s.wait(s.interval_s + CHECKS_S)
+    s.do("inbox pager", f"exactly {int(case != 'stays')} items event_action=resolve", "exactly 1 item by dedup_key")
+    s.maybe_restart()
+    s.now_s = began_s + 3590
+    s.do("inbox pager", "exactly 1 item by dedup_key")
+    s.wait(s.interval_s + 2 * CHECKS_S)
+    s.do("inbox pager", f"exactly {2 if case == 'waits' else 1} items by dedup_key event_action=trigger")
+    s.do("target test up")
+    s.wait(s.interval_s + CHECKS_S)
+    s.do("inbox pager", f"exactly {2 if case == 'waits' else 1} items by dedup_key event_action=resolve")
+
+
 SITUATIONS: list[Callable[[Scenario], None]] = [
-    outage_before_hours, outage_without_route, outage_after_neighbors_page]
+    outage_before_hours, outage_without_route, outage_after_neighbors_page, neighbor_that_would_not_page]
 
 
 def main(directory: str, seed: int, count: int) -> None:

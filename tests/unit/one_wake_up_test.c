@@ -469,7 +469,7 @@ static void an_incident_ends_with_its_last_alert(void **state UNUSED)
 	char why[ALERT_WHY_SIZE];
 
 	fail_server();
-	pass(90);
+	pass(125); /* each would have paged by now */
 	alerts_free(alerts);
 	start_alerts();
 	assert_int_equal(alerts_apply_action(alerts, alerts_case(alerts, ALERT_DOWN, &ping),

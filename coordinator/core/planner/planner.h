@@ -70,7 +70,9 @@
  *    or if all recipients of the current step are unreachable. Those who are woken count first.
  * 12. An alert *joins* a wake-up that another alert of its cause sends: for that
  *     channel alone, its wait is over, and its first waking step may be up to JOIN_AHEAD_MS early.
- *     Other channels still wait as law 10 says.
+ *     Other channels still wait as law 10 says. A pager's incident is *abandoned* if none of its
+ *     remaining alerts would have paged it by now (shared_incidents.h). These then send their
+ *     closings early, and the pager is a new recipient.
  * 13. A wake-up for an outage or a critical threshold begins an episode
  *     (episode.h). Until it ends, the routes that have woken keep their clocks, and the woken
  *     recipients get no recovery. Without one, a failure is over when it ceases to be critical.
@@ -286,11 +288,14 @@ struct planner_recipient {
 	bool unreachable; /* the last delivery to it was rejected */
 	bool is_outsider; /* it gets no details (law 6) */
 	bool joined;      /* it was paged early, together with another alert (law 12) */
+	bool is_early;    /* it has joined, and the alert's own wait is still not over */
 	/* For the caller: the key of a pager incident that several alerts share; 0: none. */
 	int64_t incident;
 	/* An input of a run: it is a pager that was removed, and can still get its closing. */
 	bool is_removed_pager;
+	bool is_abandoned; /* an input of a run: so is its incident (law 12) */
 	/* These are results of a run. */
+	bool is_left;         /* the outage has paged it, but is no longer routed to it */
 	bool has_new_address; /* this run has found that of a pager changed */
 	bool repeats_opening; /* the opening that is due is for an incident that the pager has */
 	bool invites;         /* other alerts may join the page that is due (law 12) */
@@ -368,6 +373,7 @@ struct planner_mark {
 	struct planner_recipient *recipient;
 	size_t visit;
 	bool named, can_wake;
+	bool is_reached;     /* a step leads to it, even if the channel is left out in this run */
 	bool is_named_later; /* by a route that selects the alert at other hours */
 };
 

@@ -2,7 +2,8 @@
 /*
  * Follows a pager through edits of the configuration, so that each of its incidents is resolved
  * (law 2 of planner.h). A new address may be a new token of the same service, or another service.
- * The same key and a repeated trigger are right for both.
+ * The same key and a repeated trigger are right for both. An incident that other alerts have opened
+ * can also end before this alert does (law 12).
  */
 #include "coordinator/core/planner/planner_pass.h"
 
@@ -101,5 +102,44 @@ void planner_close_removed_pagers(struct planner_pass *r)
 		/* The next run removes the recipient, or sees which key an opening has got. */
 		if (!holder || holder->due == MESSAGE_OPENING)
 			next_at(r, r->now_wall_ms + 1);
+	}
+}
+
+/* The steps of a customer's routes are not visited while she handles the outage. */
+static bool has_left(struct planner_pass *r, size_t index)
+{
+	if (r->marks[index].is_reached || r->only_provider || !(r->people_kinds & OUTAGE_KIND_BIT))
+		return false;
+	(void)planner_find_later_routes(r);
+	return !r->marks[index].is_named_later;
+}
+
+/* Lets an alert that has woken nobody else wait and escalate as if it had never joined. */
+static void forget_page(struct planner_history *h)
+{
+	for (size_t i = 0; i < h->n_recipients; i++)
+		if (planner_is_woken(&h->recipients[i]))
+			return;
+	h->episode = (struct episode){};
+	for (size_t i = 0; i < h->n_clocks; i++) {
+		h->clocks[i].has_woken = false;
+		h->clocks[i].late_ms = 0;
+	}
+}
+
+void planner_leave_abandoned_incidents(struct planner_pass *r)
+{
+	for (size_t i = 0; i < r->routing->n_targets; i++) {
+		struct planner_recipient *one = r->marks[i].recipient;
+		if (!one || one->incident == 0 || !one->notified)
+			continue;
+		one->is_left = has_left(r, i);
+		if (!one->is_abandoned || !(one->is_early || one->is_left) || one->wakes ||
+			!one->recoveries)
+			continue;
+		one->due = MESSAGE_CLOSING;
+		one->notified = false;
+		next_at(r, r->now_wall_ms + 1); /* the next run removes the recipient */
+		forget_page(r->history);
 	}
 }

@@ -80,6 +80,7 @@ struct step_visit {
 	bool due;                          /* the alert may notify, and the delay is over */
 	bool is_after_paging_step;         /* an earlier step of the route pages somebody */
 	bool joins;       /* it pages early, together with another alert (law 12) */
+	bool is_early;    /* without that alert, it would still wait */
 	bool is_later;    /* it is not the first step */
 	bool may_advance; /* it is brought forward if it reaches another person now (law 11) */
 	/*
@@ -188,6 +189,8 @@ void planner_follow_pagers(struct planner_pass *r);
 bool planner_repeat_opening(struct planner_pass *r, struct planner_recipient *recipient);
 /* Call after planner_visit_all(), which adds the pagers that are going to hold a key. */
 void planner_close_removed_pagers(struct planner_pass *r);
+/* Sets `is_left`, and sends the closings for abandoned incidents (law 12). */
+void planner_leave_abandoned_incidents(struct planner_pass *r);
 
 /* ---- planner_episode.c */
 void planner_update_episode(struct planner_pass *r);

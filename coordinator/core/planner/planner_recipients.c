@@ -231,6 +231,18 @@ static bool joins_other_page(const struct planner_pass *r, const struct planner_
 	       (r->escalated_by && r->has_only_joined && visit->is_after_paging_step);
 }
 
+/* The alert's own wait for CHANNEL ends at WALL_MS. A later relapse does not undo that. */
+static void follow_own_wait(
+	struct planner_pass *r, const struct planner_target *channel, int64_t wall_ms)
+{
+	struct planner_recipient *recipient = r->marks[channel - r->routing->targets].recipient;
+
+	if (!recipient || !recipient->is_early)
+		return;
+	recipient->is_early = wall_ms > r->now_wall_ms;
+	next_at(r, wall_ms);
+}
+
 /* Returns VISIT with the time at which it pages CHANNEL, which may be WAKING_NEVER. */
 static struct step_visit schedule_page(
 	struct planner_pass *r, const struct planner_target *channel, struct step_visit visit)
@@ -258,9 +270,10 @@ static struct step_visit schedule_page(
 	if (!has_woken && earliest_wall_ms < resumed_wait_end(r, &path))
 		earliest_wall_ms = resumed_wait_end(r, &path);
 	if (earliest_wall_ms != WAKING_NEVER && joins_other_page(r, channel, &visit)) {
-		visit.joins =
-			earliest_wall_ms > r->now_wall_ms ||
-			(!path.has_woken && waking_awaits_recheck(r->alert, earliest_wall_ms));
+		visit.is_early = earliest_wall_ms > r->now_wall_ms;
+		follow_own_wait(r, channel, earliest_wall_ms);
+		visit.joins = visit.is_early || (!path.has_woken && waking_awaits_recheck(r->alert,
+									    earliest_wall_ms));
 		earliest_wall_ms = waking_retry_wall_ms(r->alert, &path);
 		if (earliest_wall_ms <= r->now_wall_ms)
 			earliest_wall_ms = 0;
@@ -332,6 +345,12 @@ static void plan_page(
 			waking_after_ms(r->alert, r->routing, visit->route), r->now_wall_ms);
 	if (recipient->unwoken)
 		recipient->joined = visit->joins;
+	if (recipient->due == MESSAGE_OPENING && visit->is_early && recipient->target->is_pager) {
+		recipient->is_early = true;
+		next_at(r, r->now_wall_ms + 1); /* see follow_own_wait() */
+	} else if (!recipient->joined) {
+		recipient->is_early = false;
+	}
 	recipient->unwoken = false;
 }
 
@@ -407,6 +426,7 @@ static void visit_channel(struct planner_pass *r, size_t index, const struct ste
 
 	if (!channel_accepts(r, channel, visit->route))
 		return;
+	r->marks[index].is_reached = true;
 	if (visit->route || channel->reach != REACH_PROGRAM)
 		r->is_taken = true;
 	if (is_redundant_for(r, channel)) {
