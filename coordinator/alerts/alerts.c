@@ -8,6 +8,7 @@
 #include "coordinator/alerts/companions.h"
 #include "coordinator/alerts/episodes.h"
 #include "coordinator/explain/alert_paths.h"
+#include "coordinator/explain/host_findings.h"
 #include "coordinator/messages/cause.h"
 #include "proto/alert_closing.h"
 #include "proto/base/clock.h"
@@ -403,6 +404,20 @@ void alerts_note_cause_end(
 	alert_save(a, alert);
 }
 
+static void record_recovery(struct open_alert *alert, const struct alert_facts *f)
+{
+	json_block_take(&alert->doc.recovery,
+		json_pack("{s:O, s:O}", "quorum", f->quorum, "votes", f->votes));
+	/* The findings in F are still text. Loading them is rarely needed, and slow in a large outage. */
+	if (!alert_traits(alert->kind)->outage || !f->has_several_hosts)
+		return;
+	json_t *recovery = json_block_load(&alert->doc.recovery),
+	       *failed = host_findings_of_failed(json_object_get(recovery, "votes"));
+	if (failed)
+		json_object_set_new(recovery, "addresses", failed);
+	json_block_take(&alert->doc.recovery, recovery);
+}
+
 void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 {
 	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
@@ -425,8 +440,7 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 	 * beside it.
 	 */
 	if (f->votes)
-		json_block_take(&alert->doc.recovery,
-			json_pack("{s:O, s:O}", "quorum", f->quorum, "votes", f->votes));
+		record_recovery(alert, f);
 	kept.votes = kept.quorum = NULL;
 	kept.severity = alert->doc.severity;
 	kept.reason_code = NULL;

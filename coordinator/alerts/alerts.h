@@ -59,7 +59,8 @@ struct alert_facts {
 	int64_t ended_wall_ms;   /* for alerts_resolve(): when the cause ended; 0: not known */
 	int64_t held_ms;         /* of a new one: how long it was held back */
 	int64_t worse_wall_ms; /* for alerts_change(): since then the failure is a worse one; 0: it is not */
-	bool is_relapse; /* it is worse only in that the monitor had worked before */
+	bool has_several_hosts; /* or addresses, of which each vote has the findings */
+	bool is_relapse;        /* it is worse only in that the monitor had worked before */
 	json_t *observed, *quorum, *votes, *labels;
 	json_t *regions, *changes; /* an empty value removes the field */
 	json_t *monitors;          /* names listed in a probe's alert */

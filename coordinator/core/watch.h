@@ -168,8 +168,9 @@ struct watch_voter {
 	/* failure_share.c: failed scheduled checks in a row; and what the next evaluation has to count. */
 	unsigned share_run : 3, share_ended : 2;
 	bool share_worked : 1;
-	enum proof proof : 2;  /* changed by proof.c */
-	bool is_unsighted : 1; /* the sightings have not counted `scheduled` yet */
+	enum proof proof : 2;                 /* changed by proof.c */
+	bool is_unsighted : 1;                /* the sightings have not counted `scheduled` yet */
+	unsigned unchecked : THRESHOLD_COUNT; /* see watch_record_unchecked() */
 	uint32_t
 		certificate; /* the fingerprint in its result, see watch_record_certificate(); 0: none */
 
@@ -563,6 +564,11 @@ int64_t watch_hold_down_ms(const struct watch_rule *rule);
 struct damping watch_damping(const struct watch_rule *rule);
 /* The number of changes between up and down in the flapping window that ends at NOW_MS. */
 int watch_changes(const struct watch *w, int64_t now_ms);
+/*
+ * THRESHOLDS has 1 << threshold for each open alert about one host that the newest result of the
+ * voter KEY could not check. That vote then does not count for closing the alert.
+ */
+void watch_record_unchecked(struct watch *w, uint32_t key, unsigned thresholds);
 /* The scheduled checks of voter INDEX in the failures window that ends at NOW_MS. */
 struct failure_sum watch_failures(const struct watch *w, int index, int64_t now_ms);
 

@@ -254,7 +254,7 @@ static const struct shown vote_shown[] = {{.name = "probe", .make = probe_anonym
 
 static const struct shown evidence_shown[] = {{.name = "at"}, {.name = "kind"},
 	{.name = "severity"}, {.name = "reason", .inside = reason_shown}, {.name = "quorum"},
-	{.name = "votes", .inside = vote_shown}, {0}};
+	{.name = "votes", .inside = vote_shown}, {.name = "addresses", .make = own_hosts}, {0}};
 
 /* The memo is for those who get the alert. */
 static const struct shown monitor_shown[] = {{.name = "id"}, {.name = "name"}, {.name = "type"},

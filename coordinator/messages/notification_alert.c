@@ -514,9 +514,9 @@ char *notification_format_regions(const struct notification *n)
 }
 
 /*
- * What follows "works again" if the quorum has confirmed the recovery without some regions. It
- * belongs to the headline, since an SMS or a call has nothing else. A check that runs into its
- * timeout has no result yet at the confirmation. The caller frees the text.
+ * What follows "works again" if the quorum has confirmed the recovery without some regions or
+ * hosts. It belongs to the headline, since an SMS or a call has nothing else. A check that runs
+ * into its timeout has no result yet at the confirmation. The caller frees the text.
  */
 char *notification_format_exceptions(const struct notification *n)
 {
@@ -535,6 +535,10 @@ char *notification_format_exceptions(const struct notification *n)
 					      *absent ? "からは復旧を確認できていません" : "")
 				    : mem_printf("%s%s%s%s", *down ? "; still down from " : "",
 					      down, *absent ? "; not confirmed from " : "", absent);
+	char *hosts = notification_hosts_still_failing(alert, n->language);
+	if (hosts)
+		mem_append(&text, is_japanese(n) ? "。%sしています" : "; %s", hosts);
+	free(hosts);
 	free(absent);
 	free(down);
 	json_decref(seen);

@@ -415,7 +415,9 @@ static void put_alert(const struct notification *n, struct buf *out, const struc
 	next_part(out, is_japanese(n) ? "、" : ", ");
 	put_owner(n, out, alert);
 	put(out, "%s%s", name, notification_relapse_note(n, alert));
-	char *hosts = notification_hosts_failing(alert, n->language);
+	char *hosts = notification_hosts_still_failing(alert, n->language);
+	if (!hosts)
+		hosts = notification_hosts_failing(alert, n->language);
 	if (hosts || alert->kind != ALERT_DOWN)
 		put(out, ": %s", hosts ? hosts : notification_words_of(alert)->noun[n->language]);
 	free(hosts);

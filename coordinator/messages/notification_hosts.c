@@ -61,16 +61,30 @@ char *notification_hosts_list(const struct alert *alert, enum notification_langu
 	return text;
 }
 
-static char *join_failing(const char *const *host, int n, bool ja)
+/* Names those of FINDINGS that are down; NULL: none is. */
+static char *join_failing(const json_t *findings, bool still, bool ja)
 {
+	const char *host[ADDRESSES_MAX];
+	const json_t *one;
+	int n = 0;
+	size_t i;
+
+	json_array_foreach (findings, i, one)
+		if (host_verdict(one) == VERDICT_DOWN && n < ADDRESSES_MAX)
+			host[n++] = host_name_of(one);
+	if (n == 0)
+		return nullptr;
 	int named = n > NAMED_MAX ? NAMED_MAX : n;
 	char *text = mem_strdup(host[0]);
 
-	for (int i = 1; i < named; i++)
-		mem_append(&text, "%s%s", ja ? "、" : i + 1 == n ? " and " : ", ", host[i]);
+	for (int k = 1; k < named; k++)
+		mem_append(&text, "%s%s", ja ? "、" : k + 1 == n ? " and " : ", ", host[k]);
 	if (n > named)
 		mem_append(&text, ja ? "ほか%dホスト" : " and %d more", n - named);
-	mem_append(&text, "%s", ja ? "で失敗" : n > 1 ? " fail" : " fails");
+	if (ja)
+		mem_append(&text, "%s", still ? "では引き続き失敗" : "で失敗");
+	else
+		mem_append(&text, "%s fail%s", still ? " still" : "", n > 1 ? "" : "s");
 	return text;
 }
 
@@ -78,17 +92,22 @@ char *notification_hosts_failing(const struct alert *alert, enum notification_la
 {
 	if (alert->kind != ALERT_DOWN && alert->kind != ALERT_ADDRESSES)
 		return NULL;
-	json_t *observed = json_block_load(&alert->observed), *one;
-	const char *host[HOST_LIST_MAX];
-	int n = 0;
-	size_t i;
-
-	json_array_foreach (host_findings(observed), i, one)
-		if (host_verdict(one) == VERDICT_DOWN && n < HOST_LIST_MAX)
-			host[n++] = member_text_or_empty(one, "host");
-	char *text = n > 0 ? join_failing(host, n, language == NOTIFICATION_JAPANESE) : NULL;
+	json_t *observed = json_block_load(&alert->observed);
+	char *text =
+		join_failing(host_findings(observed), false, language == NOTIFICATION_JAPANESE);
 
 	json_decref(observed);
+	return text;
+}
+
+char *notification_hosts_still_failing(
+	const struct alert *alert, enum notification_language language)
+{
+	json_t *recovery = json_block_load(&alert->recovery);
+	char *text = join_failing(
+		json_object_get(recovery, "addresses"), true, language == NOTIFICATION_JAPANESE);
+
+	json_decref(recovery);
 	return text;
 }
 
@@ -103,4 +122,6 @@ void notification_hosts_copy(json_t *entry, const json_t *document)
 	if (json_array_size(all) > 0)
 		json_object_set_new(entry, "observed", json_pack("{s:O}", "addresses", all));
 	json_decref(all);
+	if ((all = json_object_get(json_object_get(document, "recovery"), "addresses")))
+		json_object_set_new(entry, "recovery", json_pack("{s:O}", "addresses", all));
 }

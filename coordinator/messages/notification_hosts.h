@@ -14,8 +14,11 @@ char *notification_hosts_target(const struct alert *alert, enum notification_lan
 char *notification_hosts_list(const struct alert *alert, enum notification_language language);
 /* "ntp2.example.com and ntp3.example.com fail". NULL if the alert is not about failed hosts. */
 char *notification_hosts_failing(const struct alert *alert, enum notification_language language);
+/* "ntp3.example.com still fails", after a recovery. It also names addresses. */
+char *notification_hosts_still_failing(
+	const struct alert *alert, enum notification_language language);
 
-/* Copies what that text needs from the DOCUMENT of an alert to its ENTRY in a digest. */
+/* Copies what these two texts need from the DOCUMENT of an alert to its ENTRY in a digest. */
 void notification_hosts_copy(json_t *entry, const json_t *document);
 
 #endif

@@ -12,6 +12,7 @@ const struct stored_field *stored_fields(void)
 		{STORE_ALERT_KIND, "lacks_details", SINCE_ANY},
 		{STORE_NOTIFIED, "outsider", SINCE_ANY},
 		{STORE_NOTIFIED, "early", SINCE_ANY},
+		{STORE_ALERT_KIND, "recovery.addresses", SINCE_ANY},
 		{0},
 	};
 	// clang-format on

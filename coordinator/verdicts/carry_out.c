@@ -28,9 +28,11 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/monitor/host_list.h"
 #include "quorate/sentence.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define DETAIL_BYTES (RESULT_DETAIL_MAX_BYTES + 1)
@@ -320,6 +322,8 @@ static void call_with_facts(struct watched_monitor *wd, const struct monitor *m,
 		.worse_wall_ms =
 			action->worse_since_ms ? clock_to_wall_ms(action->worse_since_ms) : 0,
 		.is_relapse = action->is_relapse,
+		.has_several_hosts =
+			monitor_has_other_hosts(m) || m->request->addresses == ADDRESSES_ALL,
 		.blocked = action->kind == ALERT_DOWN && evidence_blocked(wd, last_round, now_ms),
 		/* A closing alert keeps what was observed during the failure. */
 		.observed = action->type == WATCH_CLOSE
@@ -531,6 +535,11 @@ void carry_out_refresh_hosts(struct watched_monitor *wd)
 	refresh_voted_alert(wd, ALERT_ADDRESSES, alerts_update_evidence_and_save);
 }
 
+void carry_out_report_hosts(struct watched_monitor *wd)
+{
+	refresh_voted_alert(wd, ALERT_ADDRESSES, alerts_change);
+}
+
 void carry_out_change(struct watched_monitor *wd, const struct watch_action *change)
 {
 	call_with_facts(wd, &wd->entry->m, change, alerts_change);
@@ -581,6 +590,10 @@ void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *a
 	for (int i = 0; i < actions->n; i++)
 		execute_action(wd, &wd->entry->m, &actions->item[i], promoted);
 	record_cause_ends(wd);
+	if (wd->reported_hosts && !wd->w->slot[ALERT_ADDRESSES].open) {
+		free(wd->reported_hosts);
+		wd->reported_hosts = nullptr;
+	}
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT && wd->fails_differently; kind++)
 		if (alert_traits(kind)->outage)
 			refresh_voted_alert(wd, kind, alerts_update_evidence_and_save);

@@ -10,6 +10,7 @@
 #include "coordinator/verdicts/availability/backfill.h"
 #include "coordinator/verdicts/thresholds/baselines.h"
 #include "coordinator/verdicts/thresholds/certificates.h"
+#include "coordinator/verdicts/thresholds/failed_hosts.h"
 #include "coordinator/verdicts/early_checks.h"
 #include "coordinator/verdicts/views/failed_response.h"
 #include "coordinator/verdicts/outage/hosts.h"
@@ -134,20 +135,6 @@ static void record_newest_result(
 	compact_result_set(&newest->compact, &wd->id, text);
 }
 
-/* Returns whether the voter KEY finds other listed hosts failing than in its previous result. */
-static bool record_failed_hosts(struct watched_monitor *wd, uint32_t key, const struct result *r)
-{
-	struct evidence *newest = &wd->evidence[watch_find(wd->w, key)];
-	const struct family_finding *one = r->addresses.item;
-	uint16_t before = newest->failed_hosts;
-
-	newest->failed_hosts = 0;
-	for (size_t i = 0; i < r->addresses.n; i++)
-		if (one[i].host && one[i].verdict != VERDICT_UP)
-			newest->failed_hosts += (uint16_t)hash_text(one[i].host);
-	return newest->failed_hosts != before;
-}
-
 /*
  * After the coordinator starts, probes resend their newest results. Such a result counts if it is
  * fresh, and the voter has no vote yet.
@@ -263,9 +250,10 @@ enum vote_outcome verdicts_handle_result(
 		agreements_record_value(wd, probe->key, &vote, &r->seen);
 		if (vote_is_throttled(&vote))
 			early_checks_reschedule(wd, watch_find(wd->w, probe->key));
+		watch_record_unchecked(wd->w, probe->key, failed_hosts_unchecked_alerts(wd, r));
 		verdicts_evaluate(wd);
-		if (r->addresses.n > 0 && record_failed_hosts(wd, probe->key, r))
-			carry_out_refresh_hosts(wd);
+		if (r->addresses.n > 0)
+			failed_hosts_report(wd, watch_find(wd->w, probe->key), r);
 	} else if (vote_is_throttled(&vote)) {
 		verdicts_evaluate(wd);
 	}

@@ -32,7 +32,7 @@ struct evidence {
 	uint64_t network; /* hash of the network that it connected to; 0: it did not connect */
 	enum address_family family : 8; /* of that address; FAMILY_AUTO: there is none */
 	bool has_failed;
-	uint16_t failed_hosts; /* hash of the listed hosts that are not up */
+	uint16_t failed_hosts; /* hash of the hosts or addresses that are not up */
 	uint32_t failure; /* the reason and status of its newest failure, as one number; 0: none */
 	struct measured measured;
 	int64_t previous_response_us; /* of the result before; UNSET: none */
@@ -158,7 +158,9 @@ struct watched_monitor {
 	int64_t written_from_s;
 	struct backfill *backfill; /* of backfill.c; NULL: no buffered failure waits */
 
-	uint64_t stored_timing;    /* a fingerprint of what timing_store.c has stored; 0: nothing */
+	uint64_t stored_timing; /* a fingerprint of what timing_store.c has stored; 0: nothing */
+	/* Of failed_hosts.c; NULL without an `addresses` alert. */
+	struct reported_hosts *reported_hosts;
 	struct baseline *baseline; /* of baselines.c; NULL without alert.unusual */
 
 	struct watched_monitor *prev, *next; /* neighbours in verdicts.ready */
@@ -336,6 +338,8 @@ void walks_stop(struct verdicts *v);
 void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *actions);
 /* Lets an open `addresses` alert name the hosts that fail now. It sends no message. */
 void carry_out_refresh_hosts(struct watched_monitor *wd);
+/* The same, with a message to the recipients. */
+void carry_out_report_hosts(struct watched_monitor *wd);
 /* Carries out a WATCH_CHANGE that the watch has not decided. */
 void carry_out_change(struct watched_monitor *wd, const struct watch_action *change);
 /* The members "monitor" and "labels" of an alert about M; new references. */

@@ -65,6 +65,7 @@ static void watched_free(struct watched_monitor *wd)
 		evidence_clear(wd, &wd->evidence[i]);
 	free(wd->evidence);
 	free(wd->last_failure);
+	free(wd->reported_hosts);
 	free(wd->seats);
 	free(wd->ancestor);
 	free(wd->unreachable);

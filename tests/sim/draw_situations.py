@@ -135,8 +135,46 @@ def neighbor_that_would_not_page(s: Scenario) -> None:
     s.do("inbox pager", f"exactly {2 if case == 'waits' else 1} items by dedup_key event_action=resolve")
 
 
+def further_hosts_fail(s: Scenario) -> None:
+    """Each host that fails informs once, however it wavers. A recovery names the hosts that still fail."""
+    s.monitor("pool", "hosts 4")
+    s.receivers(["chat"], ["pager"], [])
+    first, second, third, last = s.rng.sample(range(1, 5), 4)
+    settle_s = 2 * s.interval_s + 10
+    s.do(f"target pool host {first} " + s.rng.choice(("down refused", "redirects")))
+    for step, messages in [(f"{second} down status", 1), (f"{second} up", 2), (f"{second} down status", 2), (f"{third} down timeout", 2)]:
+        s.wait(settle_s)
+        s.do("inbox chat", f"exactly {messages} items")
+        s.do("target pool host " + step)
+    s.wait(settle_s)
+    s.maybe_restart()
+    s.do("inbox chat", "exactly 3 items")
+    s.do("inbox pager", "exactly 0 items")
+    for host in first, last:
+        s.do(f"target pool host {host} down refused")
+    s.wait_for_page()
+    for host in first, second, last:
+        s.do(f"target pool host {host} up")
+    s.wait(settle_s + CHECKS_S)
+    s.do("inbox chat", f"exactly 1 item ~Recovered ~still ~{'site0' if third == 1 else f'host{third}'}")
+
+
+def slow_host_stops(s: Scenario) -> None:
+    """The alert about a slow host stays open while that host cannot be checked, and closes when it is fast again."""
+    host = s.rng.randrange(1, 4)
+    s.monitor("pool", "hosts 3")
+    s.wait(300)
+    for view in "slow warning", s.rng.choice(("down refused", "unchecked")), "up":
+        s.do(f"target pool host {host} {view}")
+        s.wait(3 * s.interval_s, 300)
+        s.maybe_restart()
+        s.steps.append(f"expect exactly {int(view != 'up')} alert slow pool open at {s.now_s}s")
+        s.wait(1, 0)
+    s.steps.append("expect exactly 1 alert slow pool")
+
+
 SITUATIONS: list[Callable[[Scenario], None]] = [
-    outage_before_hours, outage_without_route, outage_after_neighbors_page, neighbor_that_would_not_page]
+    outage_before_hours, outage_without_route, outage_after_neighbors_page, neighbor_that_would_not_page, further_hosts_fail, slow_host_stops]
 
 
 def main(directory: str, seed: int, count: int) -> None:

@@ -149,6 +149,7 @@ OBJECT(evidence) = {
 	{"reason?", "cause|null", NULL},
 	{"quorum?", "quorum|null", NULL},
 	{"votes?", "[object&vote]", NULL},
+	{"addresses?", "result", "Of a recovery: the hosts or addresses that still fail."},
 	END};
 OBJECT(faulty_probe) = {
 	{"id", "id", NULL},

@@ -36,6 +36,18 @@ static void leave_out_same_cause(
 	}
 }
 
+void watch_record_unchecked(struct watch *w, uint32_t key, unsigned thresholds)
+{
+	w->voter[watch_find(w, key)].unchecked = thresholds & ((1U << THRESHOLD_COUNT) - 1);
+}
+
+static void leave_out_unchecked(const struct watch *w, enum threshold t, struct ballot *ballots)
+{
+	for (int i = 0; i < w->n_voters; i++)
+		if (w->voter[i].unchecked & 1U << t)
+			ballots[i].vote.present = false;
+}
+
 /* ---- the reason and start of an alert */
 
 static bool is_reason_of(int reason, enum threshold t)
@@ -165,6 +177,7 @@ static void apply_threshold(struct watch *w, struct evaluation *s, enum threshol
 		(t != THRESHOLD_CERTIFICATE || certificate_alert_is_idle(w)))
 		return; /* the usual case; saves the work below */
 	leave_out_same_cause(w, s, t, ballots);
+	leave_out_unchecked(w, t, ballots);
 	struct alert_signal signal = remembered_signal(w, s->now_ms, kind_of(t), ballots, s->fate);
 	struct watch_action *action = t == THRESHOLD_CERTIFICATE
 					      ? report_certificate(w, s, &signal)
