@@ -491,6 +491,7 @@ void alerting_apply(struct watch *w, struct evaluation *s)
 	run_timers(w, s);
 	if (w->down && !is_recovering(w, s))
 		flapping_count_outage(w, s->now_ms);
+	flapping_accept_revision(w, s);
 	flapping_end_if_stable(w, s);
 	end_release(w, s);
 	end_doubt(w, s);

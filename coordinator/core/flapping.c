@@ -93,10 +93,21 @@ static void record_outage_end(struct watch *w, int64_t now_ms)
 
 void flapping_record_change(struct watch *w, int64_t now_ms)
 {
-	if (w->down)
+	bool is_edit = w->is_revised && !w->flapping;
+
+	w->is_revised = false;
+	if (is_edit)
+		w->flaps->undecided_at_ms = 0;
+	else if (w->down)
 		record_outage_start(w, now_ms);
 	else
 		record_outage_end(w, now_ms);
+}
+
+void flapping_accept_revision(struct watch *w, const struct evaluation *s)
+{
+	if (s->decision != DECISION_UNDETERMINED && (s->decision == DECISION_DOWN) == w->down)
+		w->is_revised = false;
 }
 
 /*

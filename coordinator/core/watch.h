@@ -41,7 +41,8 @@
  * down gets its alert, and the flapping alert stays open until it does. While a down alert is open, no flapping alert opens.
  * An outage is *brief* if it ends before its down alert is due (after_ms). Its two changes do not
  * count, unless the brief outages of the last fifteen minutes add up to five (downtime.h): that is
- * a crash loop, and all of them count. Once the monitor flaps, every change counts.
+ * a crash loop, and all of them count. A change that the first votes on a new revision show
+ * does not count either, since the edit has caused it. Once the monitor flaps, every change counts.
  *
  * WAKING. outage_clock.h measures how long the monitor has failed, recheck.h ends a wait with new
  * checks, and worsening.h reports a failure that an open alert would hide.
@@ -354,6 +355,7 @@ struct watch {
 
 	/* Flapping and failures: changed by flapping.c and trends.c. */
 	bool flapping;
+	bool is_revised;              /* no decision on the present revision has been made yet */
 	struct flapping_notes *flaps; /* in the notes */
 	int64_t flap_from_ms;     /* start of the calm: the newest change, or the end of a hold */
 	int64_t failures_from_ms; /* when the rings began to count; 0: nothing is counted yet */

@@ -160,6 +160,8 @@ void flapping_count_outage(struct watch *w, int64_t now_ms);
 void flapping_restart_hold_down(struct watch *w, int64_t now_ms);
 /* Forgets all changes; an open alert ends in the usual way. */
 void flapping_forget(struct watch *w);
+/* Once the votes on a new revision agree with the known state, a change is no longer the edit's. */
+void flapping_accept_revision(struct watch *w, const struct evaluation *s);
 void flapping_end_if_stable(struct watch *w, const struct evaluation *s);
 void flapping_update_alert(struct watch *w, struct evaluation *s);
 void flapping_next_at(const struct watch *w, int64_t now_ms, int64_t *next_ms);

@@ -198,6 +198,7 @@ void watch_carry(struct watch *w, const struct watch *old)
 	notes_copy(w, notes, rare, old);
 	if (old->rule.revision != rule.revision) {
 		w->state = STATE_PENDING;
+		w->is_revised = true;
 		w->forecast_damper = (struct damper){0};
 		sightings_clear_intermittent(&rare->certificate.sightings);
 		for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)

@@ -84,7 +84,7 @@ def outage_without_route(s: Scenario) -> None:
     s.wait(10)
     s.do("target ledger up")
     s.wait(s.interval_s + CHECKS_S)
-    details = ("runbook", "confidential", "site0", "503", "/ack/")
+    details = ("runbook", "confidential", "site0", "status code", "/ack/")
     s.do("inbox partner", "exactly 2 items ~ledger", 'output "no route selects this monitor"', *(f'no output "{one}"' for one in details))
     s.do("inbox team", *(f'output "{one}"' for one in details))
 
@@ -156,7 +156,7 @@ def further_hosts_fail(s: Scenario) -> None:
     for host in first, second, last:
         s.do(f"target pool host {host} up")
     s.wait(settle_s + CHECKS_S)
-    s.do("inbox chat", f"exactly 1 item ~Recovered ~still ~{'site0' if third == 1 else f'host{third}'}")
+    s.do("inbox chat", f"exactly 1 item ~again ~still ~{'site0' if third == 1 else f'host{third}'}")
 
 
 def slow_host_stops(s: Scenario) -> None:
@@ -173,8 +173,27 @@ def slow_host_stops(s: Scenario) -> None:
     s.steps.append("expect exactly 1 alert slow pool")
 
 
+def corrected_typos(s: Scenario) -> None:
+    """Changes of state that edits cause are no flapping, but edits do not hide a crash loop."""
+    is_crash_loop = s.rng.random() < 0.5
+    s.monitor("shop")
+    s.wait(300)
+    for i in range(8 if is_crash_loop else 4):
+        s.do("target shop " + ("up" if i % 2 else "down status"))
+        if is_crash_loop:
+            s.wait(s.interval_s + 15, 10)
+        s.do("monitor shop revise")
+        s.wait(30, 60)
+    s.do("target shop down refused")
+    s.wait_for_page()
+    s.do("target shop up")
+    s.wait(s.interval_s + CHECKS_S)
+    s.steps.append(f"expect exactly {int(is_crash_loop)} alert flapping shop")
+
+
 SITUATIONS: list[Callable[[Scenario], None]] = [
-    outage_before_hours, outage_without_route, outage_after_neighbors_page, neighbor_that_would_not_page, further_hosts_fail, slow_host_stops]
+    outage_before_hours, outage_without_route, outage_after_neighbors_page, neighbor_that_would_not_page, further_hosts_fail, slow_host_stops,
+    corrected_typos]
 
 
 def main(directory: str, seed: int, count: int) -> None:
