@@ -341,6 +341,19 @@ static bool permits(const struct policy *policy, int family, const unsigned char
 	return v6_is_public(address);
 }
 
+bool policy_literal_is_public(const char *text)
+{
+	struct policy policy = {};
+	struct cidr parsed;
+	const char *why;
+	if (cidr_parse(text, &parsed, &why) != 0)
+		return false;
+	policy_deny_own(&policy);
+	bool is_public = permits(&policy, parsed.family, parsed.address);
+	policy_clear(&policy);
+	return is_public;
+}
+
 bool policy_permits(const struct policy *policy, const struct sockaddr *address)
 {
 	const unsigned char *bytes = address_bytes(address);

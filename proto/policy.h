@@ -68,6 +68,8 @@ void policy_clear(struct policy *policy);
 void policy_copy(struct policy *to, const struct policy *from);
 /* Whether ADDRESS may be contacted. Its port is ignored. */
 bool policy_permits(const struct policy *policy, const struct sockaddr *address);
+/* Whether TEXT is an IP address that is public, and not one of this machine. */
+bool policy_literal_is_public(const char *text);
 bool policy_permits_port(const struct policy *policy, int port);
 /* The ports that receivers of notifications may use without receivers.ports. Ends with NULL. */
 extern const char *const policy_receiver_ports[];

@@ -59,6 +59,8 @@ struct delivery_result {
 	bool is_failing;
 	/* DEAD: the channel worked, but people did not react. Any other dead letter makes the channel count as failing. */
 	bool unanswered;
+	/* The error is the response of a receiver on the Internet, so the coordinator is online. */
+	bool is_public_error;
 	/* UNANSWERED: the calls of this attempt, refused ones included. A message that has had calls_max becomes a dead letter. */
 	int calls, calls_max;
 	char error[CHANNEL_WHY_SIZE]; /* a sentence without secrets; "" when done */

@@ -344,13 +344,25 @@ bool notify_has_waking(const struct notify *n, const char *channel, const char *
 	return queue && has_waking(queue);
 }
 
+static int64_t failure_wall_ms(const struct channel *c, int64_t at_ms)
+{
+	if (offline_message_is_pending(c)) /* it makes no attempts that could fail */
+		return clock_wall_ms();
+	return at_ms != 0 ? clock_to_wall_ms(at_ms) : 0;
+}
+
 int64_t notify_failed_wall_ms(const struct notify *n, const char *channel)
 {
 	const struct channel *c = channel_find(n, channel);
 
-	if (c && offline_message_is_pending(c)) /* it makes no attempts that could fail */
-		return clock_wall_ms();
-	return c && c->failed_at_ms != 0 ? clock_to_wall_ms(c->failed_at_ms) : 0;
+	return c ? failure_wall_ms(c, c->failed_at_ms) : 0;
+}
+
+int64_t notify_cut_off_wall_ms(const struct notify *n, const char *channel)
+{
+	const struct channel *c = channel_find(n, channel);
+
+	return c ? failure_wall_ms(c, c->cut_off_at_ms) : 0;
 }
 
 void due_report(const struct delivery_queue *queue, bool reached)
@@ -363,15 +375,20 @@ void due_report(const struct delivery_queue *queue, bool reached)
 		planner->reached(planner->arg, queue->alert, c->name, reached);
 }
 
-void due_report_trouble(struct channel *c, bool is_refused)
+void due_report_trouble(struct channel *c, const struct delivery_result *result)
 {
+	bool is_refused = result && (result->outcome == DELIVERY_DENIED ||
+					    result->outcome == DELIVERY_DOUBTFUL);
 	bool unreachable =
 		is_refused || !c->state || clock_now_ms() - c->trouble_since_ms >= UNREACHABLE_MS;
 
 	if (reach_of(c) == REACH_PROGRAM)
 		return;
-	if (!is_refused && c->state)
+	if (result && !is_refused && c->state) {
 		c->failed_at_ms = clock_now_ms();
+		if (!result->is_public_error)
+			c->cut_off_at_ms = c->failed_at_ms;
+	}
 	for (struct delivery_queue *queue = c->queues; queue; queue = queue->hh.next) {
 		queue->delayed = true;
 		if (unreachable)

@@ -183,6 +183,8 @@ bool notify_has_opening(const struct notify *notify, const char *channel, const 
 bool notify_has_waking(const struct notify *notify, const char *channel, const char *alert);
 /* When an attempt of CHANNEL last failed without a refusal; 0: none has. */
 int64_t notify_failed_wall_ms(const struct notify *notify, const char *channel);
+/* The same for a failure that a lost connection of the coordinator may have caused. */
+int64_t notify_cut_off_wall_ms(const struct notify *notify, const char *channel);
 /* Whether CHANNEL can only wake. */
 bool notify_only_wakes(const struct notify *notify, const char *channel);
 bool notify_is_pager(const struct notify *notify, const char *channel);

@@ -426,8 +426,7 @@ void attempt_done(void *arg, const struct delivery_result *result)
 	if (is_pending && is_overdue(queue, now_ms))
 		attempt_end(queue, result->error);
 	if (c->trouble[0] && result->outcome != DELIVERY_DEAD)
-		due_report_trouble(c,
-			result->outcome == DELIVERY_DENIED || result->outcome == DELIVERY_DOUBTFUL);
+		due_report_trouble(c, result);
 	c->notify->counts.failed_attempts += result->outcome != DELIVERY_DONE &&
 					     result->outcome != DELIVERY_BUSY &&
 					     result->outcome != DELIVERY_UNANSWERED;
@@ -464,7 +463,7 @@ void channel_give_up(struct channel *c)
 			give_up(queue);
 	}
 	if (!c->state)
-		due_report_trouble(c, false);
+		due_report_trouble(c, nullptr);
 	channel_report_trouble(c); /* after a rejection, no retry would report it */
 	digests_schedule(c);
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/transfer_error.h"
 
+#include "proto/policy.h"
+
 #include <openssl/x509_vfy.h>
 
 #define CERTIFICATE "the receiver's certificate "
@@ -50,4 +52,17 @@ const char *transfer_error(CURLcode code, long verify_result)
 		return CERTIFICATE
 			"or its chain is invalid; 'openssl s_client -connect HOST:PORT' shows what to replace";
 	}
+}
+
+bool transfer_has_public_error(CURL *easy)
+{
+	long status = 0, proxy_status = 0;
+	char *address = nullptr;
+
+	(void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+	(void)curl_easy_getinfo(easy, CURLINFO_HTTP_CONNECTCODE, &proxy_status);
+	(void)curl_easy_getinfo(easy, CURLINFO_PRIMARY_IP, &address);
+	if (status < 400 || proxy_status >= 300)
+		return false;
+	return proxy_status != 0 || (address && policy_literal_is_public(address));
 }

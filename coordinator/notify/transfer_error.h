@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The words for a transfer to a receiver that has failed without a response. */
+/* Describes a transfer to a receiver that has failed. */
 #ifndef QUORATE_NOTIFY_TRANSFER_ERROR_H
 #define QUORATE_NOTIFY_TRANSFER_ERROR_H
 
@@ -15,5 +15,10 @@ bool transfer_is_untrusted(CURLcode code, long verify_result);
  * nothing of the receiver, because an organization may read it.
  */
 const char *transfer_error(CURLcode code, long verify_result);
+/*
+ * Whether EASY has got an error status from a public address, or through the tunnel of a proxy. An
+ * error of the proxy itself, or of a relay in the local network, may be due to a lost connection.
+ */
+bool transfer_has_public_error(CURL *easy);
 
 #endif

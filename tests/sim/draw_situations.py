@@ -80,7 +80,7 @@ def outage_without_route(s: Scenario) -> None:
     s.maybe_restart()
     s.do('api POST /alerts/CASE/comment {"comment":"confidential"}')
     if s.rng.random() < 0.5:
-        s.do("quorate route add rest --to team")
+        s.do("quorate route add rest to=team")
     s.wait(10)
     s.do("target ledger up")
     s.wait(s.interval_s + CHECKS_S)
@@ -191,9 +191,25 @@ def corrected_typos(s: Scenario) -> None:
     s.steps.append(f"expect exactly {int(is_crash_loop)} alert flapping shop")
 
 
+def pager_fails_while_probes_are_cut_off(s: Scenario) -> None:
+    """A page is sent as soon as a receiver on the Internet works again."""
+    s.wait_s = max(s.wait_s, 120)
+    s.monitor("shop")
+    s.receivers([], ["pager"], [])
+    s.do("channels err")
+    s.do("target shop down refused")
+    s.wait(s.interval_s + 15, 10)
+    for probe in range(1, s.probes + 1):
+        s.do(f"probe {probe} cut")
+    s.wait(s.wait_s + 2 * CHECKS_S + 3 * s.interval_s, 60)
+    s.do("channels work")
+    s.wait(45, 0)
+    s.do("inbox pager", "at least 1 item event_action=trigger")
+
+
 SITUATIONS: list[Callable[[Scenario], None]] = [
     outage_before_hours, outage_without_route, outage_after_neighbors_page, neighbor_that_would_not_page, further_hosts_fail, slow_host_stops,
-    corrected_typos]
+    corrected_typos, pager_fails_while_probes_are_cut_off]
 
 
 def main(directory: str, seed: int, count: int) -> None:

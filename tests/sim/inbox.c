@@ -66,6 +66,7 @@ static void respond_cb(void *arg)
 			   .text = "",
 			   .arg = d.classify_arg},
 		&result);
+	result.is_public_error = d.status >= 400;
 	d.done(d.arg, &result);
 }
 

@@ -13,7 +13,7 @@
 void inbox_start(struct loop *loop);
 /* The bodies that the inbox NAME has received, as a borrowed array. */
 json_t *inbox_get(const char *name);
-/* The response to all further deliveries; 0: they time out. */
+/* The response to all further deliveries, as from a public address; 0: they time out. */
 void inbox_set_status(long status);
 void inbox_clear(void);
 

@@ -51,6 +51,11 @@ uint32_t notify_address(const struct notify *n UNUSED, const char *channel UNUSE
 	return 0;
 }
 
+int64_t notify_cut_off_wall_ms(const struct notify *n UNUSED, const char *channel UNUSED)
+{
+	return 0;
+}
+
 int64_t notify_failed_wall_ms(const struct notify *n UNUSED, const char *channel UNUSED)
 {
 	return 0;

@@ -80,6 +80,7 @@ static void on_transfer(void *arg, CURL *easy, CURLcode code)
 	if (code == CURLE_WRITE_ERROR && d->received_bytes > RESPONSE_MAX_BYTES)
 		response.code = CURLE_OK; /* we cut it off; its status counts */
 	d->classify(&response, &result);
+	result.is_public_error = transfer_has_public_error(easy);
 	delivery_free(d);
 	done(done_arg, &result);
 }

@@ -72,6 +72,7 @@ struct smtp_session {
 	const char *unavailable;       /* the value of `auth` if libcurl lacks it, or NULL */
 	bool tried_login;              /* AUTH was sent */
 	bool was_greeted, has_sent_command;
+	bool is_public_error;
 	bool is_connected, is_implicit;  /* the second: TLS begins at once */
 	enum smtp_stage stage;           /* of the last command */
 	size_t n_rcpt;                   /* how many RCPT commands were sent */
@@ -232,6 +233,7 @@ static void transfer(void *arg)
 	(void)curl_easy_getinfo(d->easy, CURLINFO_RESPONSE_CODE, &d->status);
 	(void)curl_easy_getinfo(d->easy, CURLINFO_HTTP_CONNECTCODE, &d->proxy_status);
 	d->verify_result = transfer_verify_result(d->easy);
+	d->is_public_error = transfer_has_public_error(d->easy);
 	curl_off_t connect_us = 0;
 	(void)curl_easy_getinfo(d->easy, CURLINFO_CONNECT_TIME_T, &connect_us);
 	d->is_connected = connect_us > 0;
@@ -349,7 +351,8 @@ static void explain(const struct smtp_session *d, char out[CHANNEL_WHY_SIZE])
 static void on_end(void *arg)
 {
 	struct smtp_session *d = arg;
-	struct delivery_result result = {.outcome = classify_session(d)};
+	struct delivery_result result = {
+		.outcome = classify_session(d), .is_public_error = d->is_public_error};
 	bool denied = d->code == CURLE_LOGIN_DENIED && d->tried_login;
 	submission_fn done = d->done;
 	void *done_arg = d->arg;
