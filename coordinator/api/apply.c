@@ -24,6 +24,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/task.h"
 #include "proto/base/dump.h"
+#include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -34,6 +35,17 @@
 #include <stdlib.h>
 #include <string.h>
 #include <utlist.h>
+
+/* The page behind a redirect may fail where the redirect has passed, and the file IN shows no cause. */
+static void warn_of_following(
+	const struct monitor *old, const struct monitor *now, const json_t *in, json_t *out)
+{
+	if (old->type == CHECK_HTTP && now->type == CHECK_HTTP && old->expect->follow <= 0 &&
+		now->expect->follow > 0 && !value_at(in, "expect.follow"))
+		json_add_warning(out, "expect.follow",
+			json_string(tr(
+				"it now follows redirects by default, and judges the last response; 'follow: false' keeps judging the first")));
+}
 
 /* IN: the monitor as it was written. */
 static json_t *item_json(struct registry *registry, const struct plan_item *item, const json_t *in)
@@ -50,6 +62,8 @@ static json_t *item_json(struct registry *registry, const struct plan_item *item
 	if (item->kind != PLAN_UNCHANGED)
 		json_object_set_new(out, "rule", rule_of_monitor(registry, &item->m));
 	monitor_set_warnings(registry, out, &item->m, in, item->kind == PLAN_CREATE);
+	if (old)
+		warn_of_following(&old->m, &item->m, in, out);
 	apply_warn_of_takeover(out);
 	return out;
 }

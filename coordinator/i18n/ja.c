@@ -394,6 +394,7 @@ const struct translation catalog_ja[] = {
 		"手動の一時停止ではなく、定義で無効になっています。定義の 'enabled' を true にしてください"},
 
 	/* ---- warnings about checks */
+	{"it now follows redirects by default, and judges the last response; 'follow: false' keeps judging the first", "デフォルトでリダイレクトをたどり、最後の応答を判定するようになりました。最初の応答を判定し続けるには 'follow: false' を指定してください"},
 	{"%.100s is not a domain that can be registered, such as example.com: expect no expiry date",
 		"%.100s は example.com のような登録可能なドメインではないため、登録期限を取得できない見込みです"},
 	{"its path and query are never requested, because every step has another URL; add a step without url",

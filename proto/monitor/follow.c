@@ -56,11 +56,6 @@ static bool expects_location(const json_t *monitor)
 	return rule != NULL && !json_is_true(json_object_get(rule, "absent"));
 }
 
-bool follow_by_default(const json_t *monitor)
-{
-	return !expects_location(monitor) && !accepted_by(monitor).redirect;
-}
-
 bool follow_can_succeed(const json_t *monitor)
 {
 	const struct accepted accepted = accepted_by(monitor);
@@ -75,7 +70,7 @@ static const json_t *follow_of(const json_t *monitor)
 		return option_of(monitor, "expect", "follow");
 	return json_boolean((text_same(member_text(monitor, "type"), "http") ||
 				    member_text(monitor, "http") != NULL) &&
-			    follow_by_default(monitor));
+			    follow_can_succeed(monitor));
 }
 
 bool follow_is_on(const json_t *monitor)

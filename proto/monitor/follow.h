@@ -6,10 +6,8 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-/* Whether an http MONITOR follows redirects if it omits expect.follow. It does, unless it checks
- * the redirect itself. */
-bool follow_by_default(const json_t *monitor);
-/* Whether the page behind a redirect can meet what MONITOR expects. */
+/* Whether the page behind a redirect can meet what MONITOR expects. An http monitor that omits
+ * expect.follow then follows redirects. */
 bool follow_can_succeed(const json_t *monitor);
 /* Whether MONITOR is an http monitor that follows redirects, explicitly or by default. */
 bool follow_is_on(const json_t *monitor);

@@ -39,7 +39,7 @@ static json_t *greeting(const json_t *monitor, const char *target)
 
 static json_t *follow(const json_t *monitor, const char *target UNUSED)
 {
-	return follow_by_default(monitor) ? json_true() : NULL;
+	return follow_can_succeed(monitor) ? json_true() : NULL;
 }
 
 /* Browsers follow a redirect through plain HTTP, so it is no outage. */
@@ -90,7 +90,7 @@ static const struct target_default {
 } rows[] = {
 	{CHECK_REGISTRATION, "expect", "registration_days", registration_days, json_object, NULL},
 	{CHECK_TCP, "request", "dialogue", greeting, json_array, NULL},
-	{CHECK_HTTP, "expect", "follow", follow, json_false, follow_can_succeed},
+	{CHECK_HTTP, "expect", "follow", follow, json_false, NULL},
 	{CHECK_HTTP, "expect", "allow_downgrade", allow_downgrade, json_false, NULL},
 	{CHECK_HTTP, "request", "compression", compression, json_false, compression_can_succeed},
 };

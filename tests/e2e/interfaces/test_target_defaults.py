@@ -36,7 +36,9 @@ LEAST: list[tuple[dict[str, Any], object, object]] = [
         ({"expect": {"follow": True}}, "follow", VISITOR),
         ({"expect": {"follow": False}}, "", STAYS),
         ({"expect": {"status": 301}}, "", STAYS),
-        ({"expect": {"status": ["2xx", "3xx"]}}, "", STAYS),
+        ({"expect": {"status": "3xx"}}, "", STAYS),
+        ({"expect": {"status": ["2xx", "3xx"]}}, "", VISITOR),
+        ({"expect": {"status": [200, 301, 302]}}, "", VISITOR),
         ({"expect": {"headers": [{"name": "location", "equals": "/en/"}]}}, "", ""),
         ({"expect": {"headers": [{"name": "Location", "absent": True}]}}, "", PLAIN),
         ({"expect": {"allow_downgrade": False}}, "", "follow compression"),
@@ -70,6 +72,8 @@ EDITS: list[tuple[str, str, object, bool]] = [
         ("--no-cookies", "--status 301", STAYS, True),
         ("--status 301", "--status 200", VISITOR, True),
         ("--follow", "--status 200-399", VISITOR, False),
+        ("--status 301", "--status 200-399", VISITOR, True),
+        ("--status 200-399 --no-follow", "--memo x", STAYS, False),
         ("--compression", "--expect-header Content-Encoding:gzip --expect-header ETag:a", VISITOR, False),
         ("--compression", "--expect-header Server:nginx", VISITOR, False),
         ("", "--expect-header Content-Length:9", PLAIN, True),
@@ -116,6 +120,9 @@ def test_target_defaults(lab: Lab) -> None:
             done = lab.cli(c, "monitor", verb, f"edit{i}", *shlex.split(options))
             check(done.returncode == 0, f"{options}: {done.stderr}")
         equal((value(c, f"edit{i}"), "its default depends on" in done.stderr), (expected, says), f"{add}, then {change}")
+    for follow, warns in ({"follow": False}, False), ({}, True), ({}, False):
+        applied = c.api.must("POST", "/api/v1/apply", {"monitors": [{"name": "range", "http": SITE, "expect": {"status": "200-399", **follow}}]})
+        equal("now follows redirects" in str(applied), warns, "apply names a monitor that begins to follow")
     c.api.must("POST", "/api/v1/organizations", {"name": "acme", "defaults": {"expect": {"registration_days": {"warning": 9}}, "request": {"dialogue": []}}})
     for name, monitor, expected in [("own-days", {"registration": "example.jp"}, {"warning": 9}), ("no-greeting", {"tcp": "a.test:25"}, [])]:
         c.api.must("POST", MONITORS, {"name": name, "organization": "acme", **monitor})
