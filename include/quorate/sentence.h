@@ -96,6 +96,8 @@
 	NAMED(INSTEAD_OF, "%s is %.*s instead of %.*s", .ja = "$1 は $2、期待値は $3") \
 	NAMED(INSTEAD_OF_STEP, "%s before %s arrived (step %zu); instead: \"%s\"", .ja = "ステップ $3、期待値 $2、応答は「$4」", \
 		SHORT("content.", "the server sent \"$4\"", "応答は「$4」")) \
+	NAMED(NO_GREETING, "the port is open, but the server sent no greeting; if it greets late, raise 'timeout', or set 'dialogue: []' to check only the port", \
+		.ja = "ポートは開いていますが、サーバーからのグリーティングがありません。応答が遅いサーバーでは 'timeout' を延ばすか、'dialogue: []' でポートだけをチェックしてください") \
 	ROW(SAY_NUMBER SAY_IS_BEYOND, .ja = "値 $1、@2のしきい値 $3", SHORT("content.value", "it is $1", "値は$1")) \
 	NAMED(VALUE, "%.*s" SAY_IS_BEYOND, .ja = "$1 は $2、@3のしきい値 $4", SHORT("content.value", "$1 is $2", "$1は$2")) \
 	/* Checks, jobs and forecasts */ \

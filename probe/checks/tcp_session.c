@@ -21,6 +21,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "proto/monitor/login_services.h"
 #include "quorate/sentence.h"
 
 #include <errno.h>
@@ -495,7 +496,9 @@ enum reason tcp_session_expired(struct tcp_session *t)
 	t->expired = true;
 	if (t->phase == PHASE_DIALOGUE) {
 		reason = dialogue_give_up(&t->dialogue, false);
-		(void)end_session(t, reason, t->dialogue.detail);
+		bool lacks_greeting = t->dialogue.received == 0 &&
+				      login_service_awaits_default_greeting(t->check->monitor);
+		(void)end_session(t, reason, lacks_greeting ? SAY_NO_GREETING : t->dialogue.detail);
 		return reason;
 	}
 	if (t->phase == PHASE_CONSENT) {

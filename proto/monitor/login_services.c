@@ -71,7 +71,7 @@ static bool expects_greeting(const struct request *r, const char *greeting)
 	return expected != NULL && strstr(expected, greeting) != NULL;
 }
 
-enum login_service login_service_of_monitor(const struct monitor *m)
+bool login_service_awaits_default_greeting(const struct monitor *m)
 {
 	const struct request *r = m->request;
 	const struct dialogue_step *first = r->dialogue.item;
@@ -79,9 +79,19 @@ enum login_service login_service_of_monitor(const struct monitor *m)
 	int port;
 
 	monitor_destination(m, host, &port);
-	if (login_service_takes_goodbye(port) && !r->tls && r->starttls < 0 && r->dialogue.n == 1 &&
-		text_same(first->expect_regex, DEFAULT_GREETING_REGEX))
+	return login_service_takes_goodbye(port) && !r->tls && r->starttls < 0 &&
+	       r->dialogue.n == 1 && text_same(first->expect_regex, DEFAULT_GREETING_REGEX);
+}
+
+enum login_service login_service_of_monitor(const struct monitor *m)
+{
+	const struct request *r = m->request;
+	char host[MONITOR_HOST_SIZE];
+	int port;
+
+	if (login_service_awaits_default_greeting(m))
 		return LOGIN_SERVICE_NONE;
+	monitor_destination(m, host, &port);
 	for (enum login_service s = LOGIN_SERVICE_NONE + 1; s < LOGIN_SERVICE_COUNT; s++)
 		if (r->starttls >= 0 ? r->starttls == services[s].starttls
 				     : expects_greeting(r, services[s].greeting))

@@ -28,6 +28,8 @@ enum login_service {
 
 /* The service that begins a connection with the N bytes of DATA. */
 enum login_service login_service_of_greeting(const void *data, size_t n);
+/* Whether the dialogue of the tcp or tls monitor M is only the default greeting. */
+bool login_service_awaits_default_greeting(const struct monitor *m);
 /* The service of the tcp or tls monitor M, inferred from request.starttls, the greeting that its
  * dialogue expects, or its port. The default greeting does not count, because the server cannot
  * tell such a check from a plain one. */

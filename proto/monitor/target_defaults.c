@@ -9,6 +9,7 @@
 #include "proto/monitor/follow.h"
 #include "proto/monitor/login_services.h"
 #include "proto/monitor/monitor_internal.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -35,6 +36,31 @@ static json_t *greeting(const json_t *monitor, const char *target)
 		text_same(value_text(monitor, "expect.port", NULL), "closed"))
 		return NULL;
 	return json_pack("[{ss}]", "expect_regex", DEFAULT_GREETING_REGEX);
+}
+
+/* Mail servers delay their greeting for strangers, cPanel's by 20 s. */
+static json_t *greeting_timeout(const json_t *monitor, const char *target)
+{
+	constexpr int64_t longest_ms = 30000;
+	const json_t *request = json_object_get(monitor, "request");
+	json_t *usual = greeting(monitor, target);
+	bool awaits = usual && (!monitor_is_given(request, "dialogue") ||
+				       json_equal(json_object_get(request, "dialogue"), usual));
+	char text[DURATION_TEXT_SIZE];
+	int64_t ms;
+
+	json_decref(usual);
+	if (duration_parse(member_text_or_empty(monitor, "interval"), &ms) == -1 ||
+		ms < INTERVAL_MIN_MS || ms > longest_ms)
+		ms = longest_ms;
+	return awaits ? json_string(duration_format(ms, text)) : nullptr;
+}
+
+static json_t *ordinary_timeout(void)
+{
+	char text[DURATION_TEXT_SIZE];
+
+	return json_string(duration_format(TIMEOUT_DEFAULT_MS, text));
 }
 
 static json_t *follow(const json_t *monitor, const char *target UNUSED)
@@ -80,7 +106,7 @@ static bool compression_can_succeed(const json_t *monitor)
 /* A row may depend on those above it. */
 static const struct target_default {
 	enum check_kind kind;
-	const char *group, *name;
+	const char *group, *name; /* no group: a member of the monitor itself */
 	/* Returns a new reference; NULL: the option stays unset. */
 	json_t *(*derive)(const json_t *monitor, const char *target);
 	json_t *(*off)(void);
@@ -90,6 +116,7 @@ static const struct target_default {
 } rows[] = {
 	{CHECK_REGISTRATION, "expect", "registration_days", registration_days, json_object, NULL},
 	{CHECK_TCP, "request", "dialogue", greeting, json_array, NULL},
+	{CHECK_TCP, NULL, "timeout", greeting_timeout, ordinary_timeout, NULL},
 	{CHECK_HTTP, "expect", "follow", follow, json_false, NULL},
 	{CHECK_HTTP, "expect", "allow_downgrade", allow_downgrade, json_false, NULL},
 	{CHECK_HTTP, "request", "compression", compression, json_false, compression_can_succeed},
@@ -113,7 +140,14 @@ static json_t *default_of(const struct target_default *row, const json_t *monito
 
 static json_t *value_of(const struct target_default *row, const json_t *monitor)
 {
-	return json_object_get(json_object_get(monitor, row->group), row->name);
+	return json_object_get(
+		row->group ? json_object_get(monitor, row->group) : monitor, row->name);
+}
+
+/* The object of MONITOR that has the option of ROW, to be changed. */
+static json_t *own_group(const struct target_default *row, json_t *monitor)
+{
+	return row->group ? monitor_own_object(monitor, row->group) : monitor;
 }
 
 /* Whether VALUE, which may be NULL, is the default for MONITOR. */
@@ -132,7 +166,7 @@ static void fill_in(json_t *monitor, bool off)
 {
 	for (const struct target_default *row = rows; row < rows + ARRAY_LEN(rows); row++) {
 		json_t *value = default_of(row, monitor);
-		json_t *group = value ? monitor_own_object(monitor, row->group) : NULL;
+		json_t *group = value ? own_group(row, monitor) : NULL;
 
 		if (group && !monitor_is_given(group, row->name))
 			json_object_set_new(
@@ -174,7 +208,7 @@ void target_defaults_drop_outdated(json_t *edited, const struct monitor *stored)
 
 		if (stored->type == (int)row->kind && json_equal(value, value_of(row, before)) &&
 			is_outdated(row, before, edited, value))
-			json_object_del(monitor_own_object(edited, row->group), row->name);
+			json_object_del(own_group(row, edited), row->name);
 	}
 	json_decref(before);
 }
@@ -186,7 +220,7 @@ json_t *target_defaults_changed(const struct monitor *old, const struct monitor 
 
 	for (const struct target_default *row = rows; row < rows + ARRAY_LEN(rows); row++) {
 		json_t *was = value_of(row, before), *is = value_of(row, after);
-		char *path = mem_printf("%s.%s", row->group, row->name);
+		char *path = row->group ? mem_printf("%s.%s", row->group, row->name) : mem_strdup(row->name);
 
 		if (old->type == now->type && is_default(row, before, was) &&
 			is_default(row, after, is) && !is_default(row, after, was))

@@ -77,6 +77,7 @@ static const struct import_case cases[] = {
 		"- name: 'shop: SMTP'\n"
 		"  tcp: shop.example.com:587\n"
 		"  interval: 30s\n"
+		"  timeout: 10s\n"
 		"  service: shop\n"
 		"  request:\n"
 		"    dialogue:\n"

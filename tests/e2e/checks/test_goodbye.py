@@ -87,6 +87,8 @@ def test_default_greeting(lab: Lab) -> None:
     os.killpg(os.getpgid(master), signal.SIGSTOP)
     try:
         equal(verdicts(25), ["down", "up"], "the checks of a frozen server")
+        detail = t.results(1, "tcp", "localhost:25", timeout="1s")[0]["detail"]
+        check("'timeout'" in detail and "'dialogue: []'" in detail, f"the remedies: {detail}")
     finally:
         os.killpg(os.getpgid(master), signal.SIGCONT)
 

@@ -61,10 +61,10 @@ EDITS: list[tuple[str, str, object, bool]] = [
     ("--tcp a.test:25", "--closed", [], True),
     ("--tcp a.test:25 --closed", "--unset expect.port", GREETING, True),
     ("--tcp a.test:25", "--tls a.test:465", [], False),
-    ("--tcp a.test:25", "--dialogue []", [], False),
+    ("--tcp a.test:25", "--dialogue []", [], True),
     ("--tcp a.test:22", "--tcp a.test:25 --dialogue []", [], False),
     ("--tcp a.test:25 --dialogue []", "--tcp a.test:587", [], False),
-    ("--tcp a.test:25 --dialogue []", "--unset request.dialogue", GREETING, False),
+    ("--tcp a.test:25 --dialogue []", "--unset request.dialogue", GREETING, True),
     ("--tcp a.test:25 --dialogue 'expect: ESMTP'", "--tcp a.test:2525", OWN, False),
     *((f"--http {SITE} {add}", change, expected, says) for add, change, expected, says in (
         ("", "--memo x", VISITOR, False),
@@ -127,6 +127,22 @@ def test_target_defaults(lab: Lab) -> None:
     for name, monitor, expected in [("own-days", {"registration": "example.jp"}, {"warning": 9}), ("no-greeting", {"tcp": "a.test:25"}, [])]:
         c.api.must("POST", MONITORS, {"name": name, "organization": "acme", **monitor})
         equal(value(c, name), expected, f"{monitor} with the organization's defaults")
+
+
+@needs(check=True)
+def test_greeting_timeout(lab: Lab) -> None:
+    """The default greeting gets 30 s or the interval. An edit derives that again, and keeps a stated timeout."""
+    c = lab.coordinator().start()
+    for i, (add, change, timeouts) in enumerate([
+            ("a.test:25", "--interval 20s", "30s 20s"), ("a.test:25 --interval 5s", "--interval 1m", "5s 30s"),
+            ("a.test:25", "--dialogue []", "30s 10s"), ("a.test:25", "--tcp a.test:22", "30s 10s"), ("a.test:22", "--tcp a.test:587", "10s 30s"),
+            ("a.test:25 --timeout 10s", "--memo x", "10s 10s"), ("a.test:25 --timeout 10s", "--unset timeout", "10s 30s")]):
+        found = []
+        for words in f"add m{i} --tcp {add}", f"set m{i} {change}":
+            done = lab.cli(c, "monitor", *words.split())
+            equal(done.returncode, 0, done.stderr)
+            found.append(c.api.must("GET", f"{MONITORS}/m{i}?effective=true")["timeout"])
+        equal(found, timeouts.split(), f"{add}, then {change}")
 
 
 @needs()
