@@ -119,6 +119,8 @@ static void start(struct stage *s, uint8_t first)
 		int rc = inflateInit2(
 			&s->zlib, raw ? -MAX_WBITS : MAX_WBITS + 32 /* either header */);
 		ensure(rc == Z_OK);
+		if (s->coding == GZIP) /* browsers skip its trailer, which has the checksum */
+			ensure(inflateValidate(&s->zlib, 0) == Z_OK);
 	}
 }
 

@@ -2,8 +2,8 @@
 /*
  * Decompresses a response body while it arrives: gzip, deflate, br and zstd, also nested. libcurl
  * can do this too, but it fails on a Content-Encoding that names no coding, such as "UTF-8", which
- * browsers ignore, and it has no documented way to decide after the headers. A truncated stream is
- * no error, as in browsers.
+ * browsers ignore, and it has no documented way to decide after the headers. A truncated stream or
+ * a wrong trailer of gzip is no error, as in browsers.
  */
 #ifndef QUORATE_PROBE_HTTP_DECODER_H
 #define QUORATE_PROBE_HTTP_DECODER_H

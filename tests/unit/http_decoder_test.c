@@ -121,6 +121,17 @@ static void gzip_may_have_several_members(void **state UNUSED)
 	}
 }
 
+static void the_trailer_of_gzip_is_ignored(void **state UNUSED)
+{
+	pack_zlib(&text, GZIP, 6, &packed);
+	packed.data[packed.n - 1] ^= 1; /* the length */
+	assert_decoded("gzip", text.data, text.n);
+	packed.data[packed.n - 8] ^= 1; /* the checksum */
+	assert_decoded("gzip", text.data, text.n);
+	packed.data[10] |= 6; /* a reserved type of the first block */
+	assert_int_equal(decode("gzip", 7, NO_LIMIT), HTTP_DECODER_INVALID);
+}
+
 static void nested_codings_are_decoded_in_reverse(void **state UNUSED)
 {
 	pack_zlib(&text, GZIP, 0, &inner);
@@ -171,6 +182,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_coding_is_decoded),
 		cmocka_unit_test(gzip_may_have_several_members),
+		cmocka_unit_test(the_trailer_of_gzip_is_ignored),
 		cmocka_unit_test(nested_codings_are_decoded_in_reverse),
 		cmocka_unit_test(the_sink_stops_it),
 		cmocka_unit_test(invalid_data_is_refused),

@@ -28,6 +28,7 @@ class Case(NamedTuple):
     names: tuple[str, ...] = ()  # the cause and the remedy
     shown: bool = True
     closes: bool = False
+    in_body: bool = False  # the fault is in the body, which a redirect check ignores
 
 
 def response(*headers, status=b"200 OK", body=PAGE, length=None):
@@ -66,12 +67,16 @@ CASES = [
     Case("Transfer-Encoding: identity", response(b"Transfer-Encoding: identity")),
     Case("the same without a length", response(b"Transfer-Encoding: identity", length=False), closes=True),
     Case("the same in an empty redirect", moved(b"Transfer-Encoding: identity", body=b"")),
-    Case("the same with the word beyond the length", response(b"Transfer-Encoding: identity", length=20), reason="content.missing", shown=False),
+    Case("the same with the word beyond the length", response(b"Transfer-Encoding: identity", length=20), reason="content.missing", shown=False,
+         in_body=True),
     Case("the same with half of the body", response(b"Transfer-Encoding: identity", body=PAGE[:20], length=40), reason="tcp.closed_early",
          shown=False, closes=True),
     Case("Transfer-Encoding: none", response(b"Transfer-Encoding: none"), reason="ok http.malformed", names=("Transfer-Encoding", BROWSER)),
     Case("a meta charset after 3 kB", late_meta(3000)),
     Case("a meta charset after 60 kB", late_meta(60000)),
+    Case("gzip with a wrong trailer", response(b"Content-Encoding: gzip", body=gzip.compress(PAGE)[:-8] + bytes(8))),
+    Case("gzip with a damaged block", response(b"Content-Encoding: gzip", body=gzip.compress(PAGE)[:10] + b"\x07" + gzip.compress(PAGE)[11:]),
+         reason="http.malformed", shown=False, in_body=True),
     # Chromium stops after the first member, but RFC 1952 allows more, and other clients read them.
     Case("a second gzip member", response(b"Content-Encoding: gzip", body=gzip.compress(PAGE[:20]) + gzip.compress(PAGE[20:])), shown=False),
 ]
@@ -113,7 +118,7 @@ def problems(world, browser, case, url, results):
     if shows(browser, url) != case.shown:
         yield f"Chromium {'does not show' if case.shown else 'shows'} the page"
     for result in results:
-        reasons = ["ok"] if case.reason == "content.missing" and result["type"] == "redirect" else case.reason.split()
+        reasons = ["ok"] if case.in_body and result["type"] == "redirect" else case.reason.split()
         if result["reason"] not in reasons or (result["reason"] != "ok" and not all(name in result["detail"] for name in case.names)):
             yield f"{result['type']}: {result['reason']}: {result['detail']}"
     if HTTP_1 in case.names and any(result["reason"] != "ok" for result in world.check(monitors(url, http_version="1.1"))):
