@@ -113,18 +113,23 @@ void monitor_settle(struct monitor *m)
 		.undetermined_after_ms = UNSET};
 }
 
-static bool lacks_thresholds_behind_redirect(const struct monitor *m)
+/* Whether M begins without TLS, and has what earlier releases stored there if no thresholds were
+ * stated: none up to 0.10.0, and only the warning once 0.11.0 had written it again. */
+static bool has_former_default_days(const struct monitor *m)
 {
 	const struct threshold_days *days = &m->expect->certificate_days;
 
-	return days->warning_days == UNSET && days->critical_days == UNSET && m->target &&
-	       !monitor_uses_tls(m) && monitor_may_see_certificate(m);
+	return (days->warning_days == UNSET || days->warning_days == CERTIFICATE_WARNING) &&
+	       days->critical_days == UNSET && m->target && !monitor_uses_tls(m) &&
+	       monitor_may_see_certificate(m);
 }
 
 void monitor_migrate(struct monitor *m)
 {
-	if (lacks_thresholds_behind_redirect(m) && !m->expect->certificate_days_stated)
-		m->expect->certificate_days.warning_days = CERTIFICATE_WARNING;
+	if (!has_former_default_days(m) || m->expect->certificate_days_stated)
+		return;
+	m->expect->certificate_days.warning_days = CERTIFICATE_WARNING;
+	m->expect->certificate_days.critical_days = CERTIFICATE_CRITICAL;
 }
 
 int monitor_decode(const json_t *in, unsigned flags, const char *path, struct monitor *out,
@@ -157,7 +162,7 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 		out->expect->certificate_days_stated =
 			problems->total == total && stated &&
 			(certificate_days_are_default(out->expect) ||
-				lacks_thresholds_behind_redirect(out));
+				has_former_default_days(out));
 	monitor_settle(out);
 	if (form != NULL)
 		rename_target(problems, before, path, form);

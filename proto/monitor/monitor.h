@@ -90,8 +90,8 @@ bool monitor_uses_tls(const struct monitor *m);
 /* Whether M uses TLS, or a redirect or a step may lead to it. */
 bool monitor_may_see_certificate(const struct monitor *m);
 /*
- * Gives a stored M that begins with http:// the warning about its certificates, unless it has
- * turned that off. Releases up to 0.10.0 stored no thresholds there. The critical one would page.
+ * Gives a stored M that begins with http:// the default thresholds for its certificates, unless it
+ * has stated others. Releases up to 0.10.0 stored no thresholds there.
  */
 void monitor_migrate(struct monitor *m);
 /* Like monitor_uses_tls() for a connection check, based on the undecoded REQUEST of a monitor. */

@@ -234,9 +234,9 @@ def test_target_defaults_editor(lab: Lab) -> None:
     equal(value(c, f"m{len(rows) - 1}"), [], "the dialogue without its last step")
 
 
-@needs()
+@needs("released")
 def test_certificates_behind_redirects(lab: Lab) -> None:
-    """A target that may lead to https gets the default thresholds. A stored one gets only the warning, until that is turned off."""
+    """A target that may lead to https gets the default thresholds. So does a stored one, unless it has stated others."""
     url, c = "http://a.test/", lab.coordinator(**OldState(lab, "certificates-0.10.0").conf)  # it has these monitors, as old-NAME
     monitors = {"follows": {"http": url, "expect": {"follow": True}}, "redirect": {"redirect": url},
                 "journey": {"journey": url, "steps": [{"name": "home"}]}, "stays": {"http": url, "expect": {"follow": False}}}
@@ -248,12 +248,23 @@ def test_certificates_behind_redirects(lab: Lab) -> None:
         found = [c.api.must("GET", f"{MONITORS}/{prefix}{name}?effective=true")["expect"]["certificate_days"] for name in monitors]
         return [{level: one[level] for level in ("warning", "critical") if one.get(level)} for one in found]
 
-    c.start(60)
+    def state(name: str, thresholds: dict[str, int]) -> None:
+        expect = {"certificate_days": thresholds, **({"follow": True} if name == "follows" else {})}
+        c.api.must("PUT", f"{MONITORS}/old-{name}", {"name": f"old-{name}", **monitors[name], "expect": expect})
+
+    usual = {"warning": 21, "critical": 7}
+    Released().run(c).start(60)
+    state("follows", {"warning": 21})  # the migration of 0.11.0, after any edit
+    state("journey", {"warning": 30})
+    c.stop()
+    NOW.run(c).start()
     add("new-")
-    equal(days("new-"), [{"warning": 21, "critical": 7}] * 3 + [{}], "new monitors")
-    equal(days("old-"), [{"warning": 21}] * 3 + [{}], "stored monitors")
-    c.api.must("PUT", f"{MONITORS}/old-redirect", {"name": "old-redirect", "redirect": url, "expect": {"certificate_days": {}}})
+    equal(days("new-"), [usual] * 3 + [{}], "new monitors")
+    equal(days("old-"), [usual, usual, {"warning": 30}, {}], "stored monitors")
+    check("certificate_days" not in c.api.must("GET", f"{MONITORS}/old-follows").get("expect", {}), "the thresholds follow the lifetime")
+    state("redirect", {})
+    state("journey", {"warning": 21})
     c.api.must("PUT", f"{MONITORS}/old-follows", c.api.must("GET", f"{MONITORS}/old-follows"))
     c.stop()
     c.start()
-    equal(days("old-"), [{"warning": 21}, {}, {"warning": 21}, {}], "after edits and a restart")
+    equal(days("old-"), [usual, {}, {"warning": 21}, {}], "after edits and a restart")
