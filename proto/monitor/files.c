@@ -246,7 +246,8 @@ static void check_unique(struct files *f, json_t *seen, size_t index, const char
 	free(message);
 }
 
-/* A document's organization is that of its monitors; one without gets the others', if that is clear. */
+/* A document's organization is that of its monitors. Beside the file of a customer, one without
+ * could be meant for either, and the wrong guess would move its monitors. */
 static void set_organization(struct files *f, size_t index, json_t *monitor)
 {
 	size_t file = f->origin[index].file;
@@ -254,12 +255,18 @@ static void set_organization(struct files *f, size_t index, json_t *monitor)
 
 	if (json_object_get(monitor, "organization") || (!own && !f->organization))
 		return;
-	if (!own && f->organizations_differ)
-		files_complain_at(f, file, "",
-			"'organization' is missing: the other files name different ones");
-	else
+	if (own || strcmp(f->organization, ORGANIZATION_DEFAULT) == 0) {
 		json_object_set_new(
-			monitor, "organization", json_string(own ? own : f->organization));
+			monitor, "organization", json_string(own ? own : ORGANIZATION_DEFAULT));
+		return;
+	}
+	char *message = mem_printf(
+		"'organization' is missing, and another file names '%s'; add the line "
+		"'organization: default', or 'organization: %s' if these monitors belong there",
+		f->organization, f->organization);
+
+	files_complain_at(f, file, "", message);
+	free(message);
 }
 
 void files_set_organizations(struct files *f)

@@ -33,8 +33,7 @@ struct files {
 	struct complaint *complaint;
 	size_t n_complaints;
 	bool from_peer;     /* see files_add_document() */
-	char *organization; /* the first that a document names; NULL: none does */
-	bool organizations_differ;
+	char *organization; /* one that a document names, if possible not `default`; NULL: none */
 	bool one;            /* exactly one monitor is wanted */
 	bool lists_monitors; /* a document has the list `monitors`, which may be empty */
 	json_t *objects;     /* see files_objects() */

@@ -264,9 +264,7 @@ static void record_organization(struct files *f, const json_t *root)
 {
 	const char *organization = value_text(root, "organization", NULL);
 
-	if (f->organization && organization && strcmp(f->organization, organization) != 0)
-		f->organizations_differ = true;
-	else if (organization)
+	if (organization && (!f->organization || text_same(f->organization, ORGANIZATION_DEFAULT)))
 		mem_set(&f->organization, organization);
 }
 

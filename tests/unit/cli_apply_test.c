@@ -311,7 +311,13 @@ static void a_folder_is_all_its_files(void **state UNUSED)
 	write_file(folder, "none.yml", "monitors: [{name: x, ping: a.example}]\n");
 	r = run("apply", "-f", folder);
 	assert_int_equal(r.status, CLI_USAGE);
-	assert_contains(r.err, "none.yml:1:1: 'organization' is missing: the other files name");
+	assert_contains(r.err, "none.yml:1:1: 'organization' is missing");
+	ran_free(&r);
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		write_file(folder, names[i], "organization: acme\nmonitors: []\n");
+	r = run("apply", "-f", folder);
+	assert_int_equal(r.status, CLI_USAGE);
+	assert_contains(r.err, "add the line 'organization: default', or 'organization: acme'");
 	ran_free(&r);
 	write_file(folder, "none.yml", "");
 	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
