@@ -60,6 +60,8 @@
 #define SAY_QUARANTINED  "; its votes do not count"
 
 #define SENTENCES(NAMED, ROW) \
+	NAMED(SMALL_HELLO_WORKS, "%s; a small ClientHello works, but browsers send a large one, and fail too; 'post_quantum: false' turns it off", \
+		.ja = "小さい ClientHello では接続できますが、ブラウザーは大きい ClientHello を送るため同様に失敗します。'post_quantum: false' で無効にできます") \
 	/* These come first, since they quote a target, whose text may contain a sentence. */ \
 	ROW(SAY_UNFOLLOWED "%s \"%s\"", .ja = "\"$3\"、応答はステータスコード $1 のリダイレクトで、追跡していません") \
 	ROW(SAY_UNFOLLOWED "%s", .ja = "応答はステータスコード $1 のリダイレクトで、追跡していません", \

@@ -16,6 +16,7 @@
 #include "probe/dialogue/dialogue.h"
 #include "probe/dialogue/starttls.h"
 #include "probe/engine/closing.h"
+#include "probe/engine/small_hello.h"
 #include "probe/net/net.h"
 #include "probe/net/waits.h"
 #include "proto/base/clock.h"
@@ -116,6 +117,8 @@ static enum turn end_session(struct tcp_session *t, enum reason reason, const ch
 {
 	struct result *r = &t->check->result;
 	measure(t);
+	if (t->phase == PHASE_HANDSHAKE && t->begins_with_tls)
+		small_hello_note(t->check, &t->tls.cert, t->at, reason);
 	if (t->tls.ssl != NULL)
 		tls_stream_keep_certificate(&t->tls);
 	if (t->dialogue.n_steps > 0)

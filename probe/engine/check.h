@@ -61,6 +61,17 @@ struct job {
 	 * request was repeated. */
 	struct fallback_memory *fallback;
 
+	/* See small_hello.h: what the attempt of the present outage has found, and whether a part
+	 * of the running check has failed in that way. */
+	enum : uint8_t {
+		SMALL_HELLO_UNTRIED,
+		SMALL_HELLO_RUNS,
+		SMALL_HELLO_WORKS,
+		SMALL_HELLO_FAILS
+	} small_hello;
+	bool hello_has_failed;
+	struct job *explains; /* a reference, if this job is that attempt for another; or NULL */
+
 	/* With request.other_hosts: a job for each host, and then NULL; owned. NULL: one host. */
 	struct job **members;
 
@@ -160,6 +171,7 @@ struct check {
 	struct strings learned;
 
 	struct list revocation_queries; /* see revocation_note() */
+	struct json_t *failed_hello;    /* owned: the monitor that small_hello_note() would try */
 
 	/* The worst threshold that was crossed, by check_cross(): the finding of a check that
 	 * succeeds. */

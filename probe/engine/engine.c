@@ -29,6 +29,7 @@
 #include "probe/engine/revocation.h"
 #include "probe/engine/same.h"
 #include "probe/engine/screenshots.h"
+#include "probe/engine/small_hello.h"
 #include "probe/net/resolver.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -382,6 +383,7 @@ static void run_free(struct run *run)
 	if (check->crossed_detail != NULL)
 		free(check->crossed_detail);
 	free(check->revocation_queries.item);
+	json_decref(check->failed_hello);
 	lookups_free(check->lookups);
 	if (check->learned.n > 0 || check->passed_over != NULL)
 		check_forget(check);
@@ -450,6 +452,7 @@ static void reap(void *arg)
 		}
 		if (run->check.job->has_secrets || run->check.learned.n > 0)
 			redact_result(&run->check.result, run->check.monitor, &run->check.learned);
+		small_hello_explain(&run->check);
 		if (run->parts != NULL) {
 			set_state(run, STATE_PART);
 			if ((run = whole(run)) == NULL)
@@ -458,6 +461,7 @@ static void reap(void *arg)
 		if (same_rule_is_set(&run->check.monitor->expect->same) &&
 			!seen_is_empty(&run->check.result.seen))
 			same_conclude(&run->check.result);
+		small_hello_end_check(run->check.job, &run->check.result);
 		run->done(run->arg, run->check.job, &run->check.result);
 		run_free(run);
 	}

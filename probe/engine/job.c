@@ -82,6 +82,7 @@ static void job_free(struct job *job)
 	for (int i = 0; job->members != NULL && job->members[i] != NULL; i++)
 		job_drop(job->members[i]);
 	free(job->members);
+	job_unref(job->explains);
 	monitor_clear(job->monitor);
 	free(job->monitor);
 	free(job->packed);

@@ -32,8 +32,8 @@ struct files {
 	size_t n_origins;
 	struct complaint *complaint;
 	size_t n_complaints;
-	bool from_peer;     /* see files_add_document() */
-	char *organization; /* one that a document names, if possible not `default`; NULL: none */
+	bool from_peer;      /* see files_add_document() */
+	char *organization;  /* one that a document names, if possible not `default`; NULL: none */
 	bool one;            /* exactly one monitor is wanted */
 	bool lists_monitors; /* a document has the list `monitors`, which may be empty */
 	json_t *objects;     /* see files_objects() */

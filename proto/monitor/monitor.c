@@ -161,8 +161,7 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 	if (people)
 		out->expect->certificate_days_stated =
 			problems->total == total && stated &&
-			(certificate_days_are_default(out->expect) ||
-				has_former_default_days(out));
+			(certificate_days_are_default(out->expect) || has_former_default_days(out));
 	monitor_settle(out);
 	if (form != NULL)
 		rename_target(problems, before, path, form);

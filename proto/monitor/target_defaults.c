@@ -220,7 +220,8 @@ json_t *target_defaults_changed(const struct monitor *old, const struct monitor 
 
 	for (const struct target_default *row = rows; row < rows + ARRAY_LEN(rows); row++) {
 		json_t *was = value_of(row, before), *is = value_of(row, after);
-		char *path = row->group ? mem_printf("%s.%s", row->group, row->name) : mem_strdup(row->name);
+		char *path = row->group ? mem_printf("%s.%s", row->group, row->name)
+					: mem_strdup(row->name);
 
 		if (old->type == now->type && is_default(row, before, was) &&
 			is_default(row, after, is) && !is_default(row, after, was))

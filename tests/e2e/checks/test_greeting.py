@@ -45,6 +45,37 @@ def test_greeting_size(lab):
     require_none(problems)
 
 
+@needs("netns", "root", "peers", seconds=15)
+def test_greeting_explained(lab):
+    """If only the large ClientHello fails, the alert says so after one small one for each outage. A server that fails anyway gets no such hint."""
+    ca, *tls = certificates(lab)
+    Nginx(lab, "nginx", [server("127.0.0.1:80", "return 301 https://localhost/;"), server("127.0.0.1:443", "return 200;", tls)],
+          streams=[server(f"127.0.0.1:{port}", "return ok;", tls) for port in (444, 445)]).start(("127.0.0.1", 445))
+    rules = [f"tcp dport {{ 443, 444 }} {LARGE} reject with tcp reset", "tcp dport 443 @ih,0,8 0x16 @ih,40,8 1 counter",
+             "tcp dport 445 @ih,0,8 0x16 reject with tcp reset"]
+    filter_input(*rules)
+    c = lab.coordinator().start()
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", env={"SSL_CERT_FILE": ca}).start())
+    lab.wait_settled(c)
+    site = lab.monitor(c, "site", "http", "http://localhost/")
+    lab.monitor(c, "port", "tls", "localhost:444", request={"post_quantum": True})
+    lab.monitor(c, "dead", "http", "https://localhost:445/")
+
+    def explained():
+        return {a["monitor"]["name"]: "small ClientHello works" in a["reason"]["text"] for a in c.api.items("/api/v1/alerts") if a["state"] != "closed"}
+
+    for outage in "first", "second":
+        wait_for(lambda: explained() == {"site": True, "port": True, "dead": False}, f"the alerts of the {outage} outage")
+        check("post_quantum: false" in lab.cli(c, "explain", "site").stdout.replace("\n", " "), "explain names the option")
+        counted = subprocess.run(["nft", "list", "ruleset"], capture_output=True, text=True, check=True).stdout
+        check("counter packets 1 " in counted, f"one small ClientHello in the {outage} outage: {counted}")
+        run("nft", "delete table inet greeting")
+        filter_input(rules[2])
+        lab.wait_state(c, site, "up")
+        filter_input(*rules)
+
+
 @needs("netns", "root", "peers", "http3", seconds=10)
 def test_greeting_own_connections(lab):
     """With OpenSSL 3.5, the link, the command line, webhooks and mail still pass a path that loses the ClientHello of a check."""
