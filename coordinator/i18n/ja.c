@@ -1031,6 +1031,7 @@ const struct translation catalog_ja[] = {
 		"編集中に、ほかの人が通知先を変更しました。ページを再読み込みしてください"},
 
 	/* ---- alerts and maintenances */
+	{"the window %s, which begins at %s, has the same monitors and stays; if this one replaces it, run 'quorate maintenance remove %s'", "同じモニターを対象とするメンテナンス %s（開始 %s）は残ります。置き換える場合は 'quorate maintenance remove %s' を実行してください"},
 	{"this maintenance has already ended", "このメンテナンスはすでに終了しています"},
 	{"alert %s has reached the limit of %d comments; nothing was changed",
 		"アラート %s のコメントは上限の %d 件に達しています。何も変更していません"},

@@ -20,6 +20,8 @@ static int check_at(const void *value, const char **why)
 	return recurrence_minute(*(char *const *)value) >= 0 ? 0 : -1;
 }
 
+static const char *const origin_names[] = {"unknown", "manual", "file", nullptr};
+
 #define OF(member) offsetof(struct maintenance, member)
 // clang-format off
 static const struct field fields[] = {
@@ -50,6 +52,8 @@ static const struct field fields[] = {
 	{.name = "ended_at", .type = FIELD_TIME, .offset = OF(ended_wall_ms), .flags = FIELD_READONLY,
 		.doc = "When a window was last ended manually."},
 	SOURCE_FIELD(OF(source)),
+	{.name = "origin", .type = FIELD_ENUM, .offset = OF(origin), .flags = FIELD_WIRE | FIELD_SPARSE,
+		.names = origin_names, .fallback = "\"unknown\"", .doc = "Whether a file has created or changed it."},
 };
 const struct schema maintenance_schema = {.name = "maintenance", .fields = fields, .n_fields = ARRAY_LEN(fields),
 	.size_bytes = offsetof(struct maintenance, on)};
@@ -303,6 +307,7 @@ static void check(const struct draft *d, struct problems *p)
 	struct maintenance *mt = d->object;
 
 	mt->ended_wall_ms = old ? old->ended_wall_ms : UNSET;
+	mt->origin = old ? old->origin : WINDOW_MANUAL;
 	mt->by_customer = scope_is_customers(d->scope);
 	coverage_check_draft(d, &maintenance_type, &mt->about, p);
 	if (mt->announce && !p->total)

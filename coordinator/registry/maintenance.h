@@ -17,6 +17,9 @@
 #define MAINTENANCE_FOR_MIN_MS INT64_C(1000)
 #define MAINTENANCE_FOR_MAX_MS (INT64_C(366) * 86400000)
 
+/* Releases up to 0.11.0 have not recorded it. */
+enum window_origin { WINDOW_UNKNOWN, WINDOW_MANUAL, WINDOW_FROM_FILE };
+
 struct maintenance {
 	struct id id;
 	struct coverage about;
@@ -31,6 +34,7 @@ struct maintenance {
 	int64_t created_wall_ms;
 	int64_t ended_wall_ms; /* when a window was last ended by hand; UNSET: never */
 	char *source;          /* see SOURCE_FIELD() */
+	int origin;            /* enum window_origin */
 	bool by_customer;      /* its last author does not act for the provider */
 	/* runtime state, not stored */
 	bool on;         /* within `window` */

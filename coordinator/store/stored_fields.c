@@ -13,6 +13,7 @@ const struct stored_field *stored_fields(void)
 		{STORE_NOTIFIED, "outsider", SINCE_ANY},
 		{STORE_NOTIFIED, "early", SINCE_ANY},
 		{STORE_ALERT_KIND, "recovery.addresses", SINCE_ANY},
+		{STORE_MAINTENANCE, "origin", SINCE_ANY},
 		{0},
 	};
 	// clang-format on

@@ -234,12 +234,64 @@ static void test_a_key_of_one_organization(void **state UNUSED)
 
 #define API_TEST(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)
 
+#define WINDOW(at, more)                                                                           \
+	"{\"monitors\":[\"shop\"],\"every\":[\"day\"],\"at\":\"" at "\",\"for\":\"1h\"" more "}"
+#define FILE_OF(windows, more) "{\"maintenances\":[" windows "]" more "}"
+#define BACKUP                 ",\"reason\":\"backup\""
+#define SOURCE(name)           ",\"source\":\"" name "\""
+
+static void test_moved_in_its_file(void **state UNUSED)
+{
+	// clang-format off
+	static const struct {
+		const char *by_hand, *first, *second;
+		size_t windows;
+		bool warns;
+	} rows[] = {
+		{NULL, FILE_OF(WINDOW("02:00", BACKUP), ""), FILE_OF(WINDOW("04:00", BACKUP), ""), 1, false},
+		{NULL, FILE_OF(WINDOW("02:00", ""), SOURCE("a")), FILE_OF(WINDOW("04:00", ""), SOURCE("a")), 1, false},
+		{NULL, FILE_OF(WINDOW("02:00", ""), SOURCE("a")), FILE_OF(WINDOW("04:00", ""), SOURCE("a") ",\"prune\":true"), 1, false},
+		{NULL, FILE_OF(WINDOW("02:00", BACKUP), ""), FILE_OF(WINDOW("02:00", BACKUP) "," WINDOW("04:00", BACKUP), ""), 2, false},
+		{NULL, FILE_OF(WINDOW("02:00", ""), ""), FILE_OF(WINDOW("04:00", ""), ""), 2, true},
+		{NULL, FILE_OF(WINDOW("02:00", BACKUP), ""), FILE_OF(WINDOW("04:00", ",\"reason\":\"import\""), ""), 2, true},
+		{NULL, FILE_OF(WINDOW("02:00", BACKUP), SOURCE("a")), FILE_OF(WINDOW("04:00", BACKUP), SOURCE("b")), 2, true},
+		{NULL, FILE_OF(WINDOW("02:00", BACKUP ",\"services\":[\"db\"]"), ""), FILE_OF(WINDOW("04:00", BACKUP), ""), 2, false},
+		{WINDOW("02:00", BACKUP), FILE_OF("", ""), FILE_OF(WINDOW("04:00", BACKUP), ""), 2, true},
+	};
+	// clang-format on
+
+	two_monitors();
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		json_t *list, *mt;
+		size_t k;
+
+		if (rows[i].by_hand)
+			free(plan(rows[i].by_hand));
+		expect_status(200, ask("POST", "/api/v1/apply", rows[i].first));
+		assert_null(strstr(client_body(&c), "\"update\""));
+		expect_status(200, ask("POST", "/api/v1/apply", rows[i].second));
+		if (rows[i].warns != (strstr(client_body(&c), "begins at 02:00") != NULL) ||
+			(size_t)count_items(PATH) != rows[i].windows)
+			fail_msg("row %zu: %s", i, client_body(&c));
+		expect_status(200, ask("GET", PATH, NULL));
+		list = answer();
+		json_array_foreach (json_object_get(list, "items"), k, mt) {
+			char *path = mem_printf(PATH "/%s", text_of(mt, "id"));
+
+			expect_status(204, ask("DELETE", path, NULL));
+			free(path);
+		}
+		json_decref(list);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		API_TEST(test_life),
 		API_TEST(test_one_that_comes_again),
 		API_TEST(test_ended_by_the_monitors_name),
+		API_TEST(test_moved_in_its_file),
 		API_TEST(test_refusals),
 		API_TEST(test_who_may),
 		API_TEST(test_a_key_of_one_organization),

@@ -47,6 +47,7 @@ void apply_free(struct applying *a)
 	json_decref(a->kept);
 	json_decref(a->claimed);
 	json_decref(a->results);
+	free(a->new_windows.item);
 	free(a);
 }
 
@@ -147,9 +148,12 @@ static char **source_of(const struct object_type *type, const void *object)
 static enum plan_kind set_source(const void *arg, const struct draft *draft, enum plan_kind kind)
 {
 	const struct applying *a = arg;
-	char **source = source_of(object_types[a->type], draft->object);
+	const struct object_type *type = object_types[a->type];
+	char **source = source_of(type, draft->object);
 
-	if (text_same(*source, a->request.source->name))
+	if (type == &maintenance_type)
+		kind = apply_mark_window(draft->object, kind);
+	if (!a->request.source->name || text_same(*source, a->request.source->name))
 		return kind;
 	mem_set(source, a->request.source->name);
 	return kind == PLAN_UNCHANGED ? PLAN_UPDATE : kind;
@@ -341,15 +345,33 @@ static const struct staged *put_unchanged(
 	return NULL;
 }
 
+static json_t *add_staged_result(struct applying *a, const struct staged *staged)
+{
+	json_t *changes = staged->kind == PLAN_UPDATE ? staged_changes(staged) : NULL;
+	/* The mark of a window from a file is stored, but it is no change for the user. */
+	bool is_only_marked = changes && json_array_size(changes) == 0;
+	json_t *result = apply_add_object_result(a, staged->type,
+		is_only_marked ? PLAN_UNCHANGED : staged->kind, staged->now, changes);
+	struct list *windows = &a->new_windows;
+
+	a->changes |= is_only_marked;
+	if (staged->type == &maintenance_type && staged->kind == PLAN_CREATE) {
+		windows->item =
+			mem_resize(windows->item, windows->n + 1, sizeof(struct new_window));
+		((struct new_window *)windows->item)[windows->n++] =
+			(struct new_window){staged->now, result};
+	}
+	return result;
+}
+
 static void stage(struct applying *a, const struct object_type *type, const json_t *in, size_t i,
 	struct problems *p)
 {
-	const char *source = may_change(a, type) ? a->request.source->name : NULL;
 	char path[REGISTRY_PATH_BYTES];
 	struct put put = {.type = type,
 		.in = in,
 		.path = path,
-		.finish = source ? set_source : NULL,
+		.finish = may_change(a, type) ? set_source : NULL,
 		.finish_arg = a};
 	size_t definitions = type->name ? count_definitions(a, in, i) : 1;
 	const struct staged *staged;
@@ -371,8 +393,7 @@ static void stage(struct applying *a, const struct object_type *type, const json
 	if (staged->old)
 		apply_check_source(
 			a, object_title(type, staged->old), *source_of(type, staged->old), path, p);
-	result = apply_add_object_result(a, type, staged->kind, staged->now,
-		staged->kind == PLAN_UPDATE ? staged_changes(staged) : NULL);
+	result = add_staged_result(a, staged);
 	if (type->coverage) {
 		transaction_enter(a->request.transaction);
 		coverage_warn_of_defaults(a->registry, a->request.source->scope,
@@ -451,7 +472,11 @@ static bool type_step(struct applying *a, const struct object_type *type, bool m
 	}
 	/* An object with a problem would look like one that the source no longer has, and be
 	 * pruned. */
-	if (a->request.source->prune && a->problems.total == 0 && monitors_valid)
+	if (a->problems.total > 0 || !monitors_valid)
+		return false;
+	if (apply_settle_next_window(a))
+		return true;
+	if (a->request.source->prune)
 		prune(a, type);
 	return false;
 }

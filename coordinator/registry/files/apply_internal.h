@@ -5,6 +5,12 @@
 
 #include "coordinator/registry/files/apply.h"
 
+struct maintenance;
+struct new_window {
+	const struct maintenance *window; /* staged */
+	json_t *result;                   /* borrowed from `results` */
+};
+
 struct applying {
 	struct registry *registry;
 	struct apply_request request;
@@ -17,6 +23,8 @@ struct applying {
 	bool changes; /* a result is not "unchanged" */
 	struct problems problems;
 	size_t of_source, pruned; /* stored objects of the source, and those that are removed */
+	struct list new_windows;  /* of struct new_window: the maintenances that are created */
+	size_t settled_windows;   /* see apply_settle_next_window() */
 };
 
 /* Adds a result, and returns it (borrowed). Takes ownership of CHANGES; NULL: there are none. */
@@ -37,6 +45,14 @@ void apply_set_aside(struct applying *a, struct problems *p);
 void apply_claim_leftovers(struct applying *a, const char *name);
 /* Restores, or reports as deleted, the claimed objects of TYPE. Those of the request are staged. */
 void apply_restore_leftovers(struct applying *a, const struct object_type *type);
+
+/* ---- apply_windows.c */
+
+/* Records that MT comes from a file. KIND is the change without that; returns the one to stage. */
+enum plan_kind apply_mark_window(struct maintenance *mt, enum plan_kind kind);
+/* Removes or names the stored windows that the next of `new_windows` may replace. Call it when all
+ * windows are staged. Returns false if none is left. */
+bool apply_settle_next_window(struct applying *a);
 
 /* ---- apply_receivers.c */
 

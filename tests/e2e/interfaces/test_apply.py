@@ -13,6 +13,7 @@ import jsonschema
 from kit.api import V1
 from kit.objects import KINDS, ROWS, SCHEMA, load, whole_file
 from kit.postgresql import Postgresql
+from kit.released import NOW, Released
 from kit.tls_servers import Servers
 from lab import ROOT, Api, Lab, check, equal, read, write
 from needs import needs
@@ -315,3 +316,20 @@ def test_apply_parents_in_use(lab: Lab) -> None:
     check("quorate: monitor 'c' is in use: monitor 'd' names it in 'parents'" in lab.cli(here.c, "monitor", "remove", "c").stderr, "the error names the child")
     here.run("monitor", "remove", "--org", "default", "--yes")
     equal(here.c.api.items(f"{V1}/monitors"), [], "the monitors that are left")
+
+
+@needs("released")
+def test_apply_moves_released_window(lab: Lab) -> None:
+    """A window from a file of the previous release is recognized when the file is applied again, and can then be moved. That release still opens the store."""
+    def apply(at: str) -> list[str]:
+        window = {"organization": "default", "every": ["day"], "at": at, "for": "1h", "reason": "backup"}
+        return [item["kind"] for item in c.api.must("POST", f"{V1}/apply", {"maintenances": [window]})["objects"]]
+
+    c = Released().run(lab.coordinator()).start()
+    apply("02:00")
+    c.stop()
+    NOW.run(c).start()
+    equal((apply("02:00"), apply("04:00")), (["unchanged"], ["create", "remove"]), "the changes")
+    c.stop()
+    Released().run(c).start()
+    equal([window["at"] for window in c.api.items(f"{V1}/maintenances")], ["04:00"], "the windows after a rollback")
