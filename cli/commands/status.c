@@ -162,6 +162,14 @@ static void print_troubles(struct cli *cli, const json_t *status)
 		evidence_printf(cli, "maintenance",
 			"%s never ends, so its monitors raise no alert; shorten its 'for', or remove it",
 			json_string_value(json_array_get(endless, i)));
+	const char *source;
+	json_t *count;
+	json_object_foreach (
+		(json_t *)(uintptr_t)value_at(status, "missing_targets"), source, count)
+		evidence_printf(cli, "discovery",
+			"source %s has lost too many targets, and %lld of them can still alert; to accept "
+			"the loss: quorate discover --once --only %s --any-loss",
+			source, (long long)json_integer_value(count), source);
 }
 
 /* Prints how many monitors could not confirm an outage if one more seat were silent. */

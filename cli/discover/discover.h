@@ -2,8 +2,9 @@
 /*
  * `quorate discover` keeps the monitors of each source in sync with its targets. discover.c has
  * the command and its loop, discover_sync.c scans one source, discover_apply.c sends its
- * monitors, discover_report.c reports the outcome, and discover_client.c sends the requests to the
- * coordinator. The other files of discover/ need no coordinator.
+ * monitors, discover_missing.c handles too large a loss, discover_report.c reports the outcome, and
+ * discover_client.c sends the requests to the coordinator. The other files of discover/ need no
+ * coordinator.
  */
 #ifndef QUORATE_CLI_DISCOVER_H
 #define QUORATE_CLI_DISCOVER_H
@@ -98,6 +99,15 @@ struct scan {
 MUST_CHECK int scan_apply(struct scan *scan, char why[DISCOVER_WHY_SIZE]);
 /* Makes the next scan send all monitors again. */
 void scan_forget_sent(struct watched_source *source);
+
+/* ---- discover_missing.c: the monitors with STEP_VERIFY */
+
+/* Gives the new ones their label. Returns -1, with an error in WHY, if not all were sent. */
+MUST_CHECK int scan_mark_missing(struct scan *scan, char why[DISCOVER_WHY_SIZE]);
+/* Checks them now, and gives STEP_PAUSE to those that are up. */
+void scan_verify_missing(struct scan *scan);
+/* Returns -1, with an error in WHY, if any are left. */
+MUST_CHECK int scan_check_none_missing(const struct scan *scan, char why[DISCOVER_WHY_SIZE]);
 
 /* ---- discover_report.c */
 

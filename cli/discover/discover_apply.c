@@ -136,10 +136,11 @@ int scan_apply(struct scan *scan, char why[DISCOVER_WHY_SIZE])
 
 	for (size_t i = 0; i < scan->made.n && result == 0; i++) {
 		json_t *monitor = scan->made.item[i].monitor;
+		const struct known_monitor *known = scan->wanted[i].known;
 
-		keep_external_id(monitor, scan->wanted[i].known);
+		keep_external_id(monitor, known);
 		if (scan->made.item[i].valid &&
-			!(scan->wanted[i].known && was_sent(scan, monitor))) {
+			(!known || known->missing || !was_sent(scan, monitor))) {
 			json_array_append(part, monitor);
 			size_bytes += json_dumpb(monitor, NULL, 0, JSON_COMPACT);
 		}

@@ -65,8 +65,10 @@ void scan_reject_target(void *arg, const char *name, const char *why)
 
 void scan_reject_step(struct scan *scan, const struct known_monitor *known, const char *why)
 {
-	static const char *const verbs[] = {
-		[STEP_RESUME] = "resume", [STEP_PAUSE] = "pause", [STEP_REMOVE] = "remove"};
+	static const char *const verbs[] = {[STEP_RESUME] = "resume",
+		[STEP_PAUSE] = "pause",
+		[STEP_VERIFY] = "label",
+		[STEP_REMOVE] = "remove"};
 	const char *source = scan->source->conf->name;
 
 	if (scan->counts->refused++ >= REPORTED_MAX || scan->backoff)

@@ -81,17 +81,19 @@ void plan_match(
 }
 
 static enum discover_step step_of(
-	const struct known_monitor *known, int64_t remove_after_ms, int64_t now_wall_ms)
+	const struct known_monitor *known, const struct plan_limits *limits, int64_t now_wall_ms)
 {
 	bool gone = known->gone_wall_ms != UNSET;
 
 	if (known->wanted)
 		return gone ? STEP_RESUME : STEP_KEEP;
 	if (!gone)
-		return STEP_PAUSE;
+		return known->missing && !known->held && !limits->any_loss ? STEP_VERIFY
+									   : STEP_PAUSE;
 	if (known->held || known->held_for_now)
 		return STEP_KEEP;
-	return now_wall_ms - known->gone_wall_ms >= remove_after_ms ? STEP_REMOVE : STEP_KEEP;
+	return now_wall_ms - known->gone_wall_ms >= limits->remove_after_ms ? STEP_REMOVE
+									    : STEP_KEEP;
 }
 
 static bool is_too_many(size_t lost, size_t of, const struct plan_limits *limits)
@@ -100,23 +102,21 @@ static bool is_too_many(size_t lost, size_t of, const struct plan_limits *limits
 	       100.0 * (double)lost > limits->max_loss * (double)of;
 }
 
-struct plan_loss plan_steps(struct known_monitor *known, size_t n, const struct plan_limits *limits,
+void plan_steps(struct known_monitor *known, size_t n, const struct plan_limits *limits,
 	int64_t now_wall_ms)
 {
-	struct plan_loss loss = {0};
-	size_t held = 0;
+	size_t lost = 0, held = 0, of = 0;
 
 	for (size_t i = 0; i < n; i++) {
-		known[i].step = step_of(&known[i], limits->remove_after_ms, now_wall_ms);
-		loss.lost += known[i].step == STEP_PAUSE;
+		known[i].step = step_of(&known[i], limits, now_wall_ms);
+		lost += known[i].step == STEP_PAUSE;
 		held += known[i].step == STEP_PAUSE && known[i].held;
-		loss.of += known[i].gone_wall_ms == UNSET;
+		of += known[i].gone_wall_ms == UNSET && known[i].step != STEP_VERIFY;
 	}
-	if (!is_too_many(loss.lost, loss.of, limits))
-		return loss;
-	loss.refused = is_too_many(loss.lost - held, loss.of, limits);
+	if (!is_too_many(lost, of, limits))
+		return;
+	bool refused = is_too_many(lost - held, of, limits);
 	for (size_t i = 0; i < n; i++)
-		if (loss.refused || (known[i].step == STEP_PAUSE && known[i].held))
-			known[i].step = STEP_KEEP;
-	return loss;
+		if (known[i].step == STEP_PAUSE && (known[i].held || refused))
+			known[i].step = known[i].held ? STEP_KEEP : STEP_VERIFY;
 }

@@ -4,7 +4,8 @@
  * resumed or removed. Pure: the time is a parameter, and there is no I/O.
  *
  * The coordinator keeps all state. The pause of a monitor records that its target has disappeared,
- * and when, so this survives a restart or a move to another machine.
+ * and when, and a label that it was part of too large a loss. So both survive a restart or a move
+ * to another machine.
  */
 #ifndef QUORATE_DISCOVER_PLAN_H
 #define QUORATE_DISCOVER_PLAN_H
@@ -17,6 +18,7 @@ enum discover_step {
 	STEP_KEEP,   /* nothing is to be done */
 	STEP_RESUME, /* its target is back */
 	STEP_PAUSE,  /* its target has disappeared */
+	STEP_VERIFY, /* it has disappeared with too many others, so it may be an outage */
 	STEP_REMOVE  /* its target disappeared long ago */
 };
 
@@ -27,6 +29,7 @@ struct known_monitor {
 	int64_t gone_wall_ms;
 	bool held; /* someone else has paused it indefinitely, which postpones its removal */
 	bool held_for_now; /* someone else has paused it until a set time */
+	bool missing;      /* an earlier scan has given it STEP_VERIFY */
 	bool moved;  /* the targets belong to another organization now, so this one has none */
 	bool wanted; /* set by plan_match() */
 	enum discover_step step;
@@ -46,11 +49,6 @@ struct plan_limits {
 	bool any_loss; /* the user has confirmed that the loss is real */
 };
 
-struct plan_loss {
-	size_t lost, of; /* monitors that lose their targets now, of those that had one */
-	bool refused;    /* too many: then every step is STEP_KEEP */
-};
-
 /*
  * Finds for each wanted monitor the known one: by its external_id; or by its name, if that monitor
  * has lost its own target. So a machine that was replaced by another one of the same name keeps its
@@ -60,10 +58,10 @@ void plan_match(struct known_monitor *known, size_t n_known, struct wanted_monit
 	size_t n_wanted);
 /*
  * Sets the step of each known monitor, after plan_match(). Held monitors may have been retired one
- * by one, long ago. So if the loss is too large only with them, they get no pause, and all other
- * steps are taken.
+ * by one, long ago. So in too large a loss they get no step, and do not count. A monitor keeps
+ * STEP_VERIFY, however small a part of the source it becomes.
  */
-struct plan_loss plan_steps(struct known_monitor *known, size_t n, const struct plan_limits *limits,
+void plan_steps(struct known_monitor *known, size_t n, const struct plan_limits *limits,
 	int64_t now_wall_ms);
 
 #endif

@@ -143,6 +143,10 @@ void monitor_restate(struct registry *registry, const struct monitor *m, json_t 
 void monitor_set_warnings(struct registry *registry, json_t *out, const struct monitor *m,
 	const json_t *in, bool is_new);
 
+/* ---- missing_targets.c */
+/* Adds `missing_targets` to STATUS, if SCOPE has such monitors. */
+void missing_targets_add(struct registry *r, const char *scope, json_t *status);
+
 /* ---- results.c */
 /* The present and the next pin of the door's own key, separated by a semicolon; null without a door. */
 json_t *door_pins_json(const struct coordinator *c);

@@ -212,6 +212,7 @@ void reach_reply(struct api_request *r, json_t *status)
 	const struct api *api = exchange_of(r)->api;
 	uint64_t source = source_of(r->coordinator);
 
+	missing_targets_add(r->coordinator->registry, caller_scope(r), status);
 	if (!caller_scope(r) && api->reach && api->reach_source == source) {
 		reply(r, status, json_copy(api->reach));
 		return;

@@ -13,7 +13,7 @@
 #define DAY INT64_C(86400000)
 #define NOW (20000 * DAY)
 
-static const char *const step_names[] = {"keep", "resume", "pause", "remove"};
+static const char *const step_names[] = {"keep", "resume", "pause", "verify", "remove"};
 
 /* ---- one monitor */
 
@@ -51,7 +51,7 @@ static void one_monitor(void **state UNUSED)
 		const struct plan_limits limits = {
 			.max_loss = 20, .remove_after_ms = cases[i].remove_after_ms};
 
-		assert_false(plan_steps(&known, 1, &limits, NOW).refused);
+		plan_steps(&known, 1, &limits, NOW);
 		if (known.step != cases[i].step)
 			fail_msg("%s: %s", cases[i].what, step_names[known.step]);
 	}
@@ -83,22 +83,38 @@ static void a_loss(void **state UNUSED)
 		const struct plan_limits limits = {.max_loss = cases[i].max_loss,
 			.remove_after_ms = DAY,
 			.any_loss = cases[i].any_loss};
-		size_t n = cases[i].there + cases[i].lost + cases[i].gone, steps = 0;
+		size_t n = cases[i].there + cases[i].lost + cases[i].gone,
+		       steps[STEP_REMOVE + 1] = {};
 
 		for (size_t j = 0; j < n; j++)
 			known[j] = (struct known_monitor){.wanted = j < cases[i].there,
 				.gone_wall_ms =
 					j < cases[i].there + cases[i].lost ? UNSET : NOW - 2 * DAY};
-		struct plan_loss loss = plan_steps(known, n, &limits, NOW);
-
+		plan_steps(known, n, &limits, NOW);
 		for (size_t j = 0; j < n; j++)
-			steps += known[j].step != STEP_KEEP;
-		if (loss.refused != cases[i].refused || loss.lost != cases[i].lost ||
-			loss.of != cases[i].there + cases[i].lost)
-			fail_msg("case %zu: %zu of %zu, refused: %d", i, loss.lost, loss.of,
-				loss.refused);
-		assert_int_equal(steps, cases[i].refused ? 0 : cases[i].lost + cases[i].gone);
+			steps[known[j].step]++;
+		if (steps[cases[i].refused ? STEP_VERIFY : STEP_PAUSE] != cases[i].lost ||
+			steps[STEP_REMOVE] != cases[i].gone)
+			fail_msg("case %zu: %zu paused, %zu to verify, %zu removed", i,
+				steps[STEP_PAUSE], steps[STEP_VERIFY], steps[STEP_REMOVE]);
 	}
+}
+
+/* The rest of a large loss is small when the others are paused, or when new targets have come. */
+static void a_large_loss_does_not_become_small(void **state UNUSED)
+{
+	struct known_monitor known[20];
+	struct plan_limits limits = {.max_loss = 20, .remove_after_ms = DAY};
+
+	for (size_t i = 0; i < ARRAY_LEN(known); i++)
+		known[i] = (struct known_monitor){
+			.wanted = i > 1, .missing = i == 0, .gone_wall_ms = UNSET};
+	plan_steps(known, ARRAY_LEN(known), &limits, NOW);
+	assert_int_equal(known[0].step, STEP_VERIFY);
+	assert_int_equal(known[1].step, STEP_PAUSE);
+	limits.any_loss = true;
+	plan_steps(known, ARRAY_LEN(known), &limits, NOW);
+	assert_int_equal(known[0].step, STEP_PAUSE);
 }
 
 static void held_monitors_block_no_step(void **state UNUSED)
@@ -109,7 +125,7 @@ static void held_monitors_block_no_step(void **state UNUSED)
 	for (size_t i = 0; i < ARRAY_LEN(known); i++)
 		known[i] = (struct known_monitor){
 			.wanted = i > 4, .held = i < 4, .gone_wall_ms = UNSET};
-	assert_false(plan_steps(known, ARRAY_LEN(known), &limits, NOW).refused);
+	plan_steps(known, ARRAY_LEN(known), &limits, NOW);
 	for (size_t i = 0; i < ARRAY_LEN(known); i++)
 		assert_int_equal(known[i].step, i == 4 ? STEP_PAUSE : STEP_KEEP);
 }
@@ -152,6 +168,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(one_monitor),
 		cmocka_unit_test(a_loss),
+		cmocka_unit_test(a_large_loss_does_not_become_small),
 		cmocka_unit_test(held_monitors_block_no_step),
 		cmocka_unit_test(which_is_which),
 	};

@@ -219,6 +219,7 @@ OBJECT(status) = {
 	{"heartbeats?", "[heartbeat]", NULL},
 	{"untested_probes?", "[{text}]", "The name and version of each probe that is older than the previous release."},
 	{"endless_maintenances?", "[id]", "Up to 20 recurring maintenances whose windows leave no gap. Absent if there is none."},
+	{"missing_targets?", "{integer}", "By source of discovery: the monitors whose targets have left with too many others, and that still alert. Absent if there is none."},
 	{"unknown_time_zones?", "[text]", "Up to 20 stored objects whose time zone this machine does not have."},
 	{"link?", "{integer}", "Counters of the connections with probes."},
 	{"door?", "door_state|null", "null: it has none."},

@@ -11,8 +11,9 @@ from typing import Any
 
 from kit.clocks import WallClock
 from kit.importing import GONE, Discovery
-from lab import BUILD, ROOT, Child, Lab, check, equal, read, wait_for, write
+from lab import BUILD, ROOT, Child, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
+from peers import Site
 
 DAY = 86400
 
@@ -49,7 +50,7 @@ def test_discover(lab: Lab) -> None:
         write(d.targets, text)
         check("fleet: " in d.look(code=1), what)
     d.list("a", "b", "c")
-    check("3 of 6 monitors have lost their targets at once" in d.look(code=1), "half of the targets are missing")
+    check("3 of them can still alert" in d.look(code=1), "half of the targets are missing")
     os.unlink(d.targets)
     check("there is no file" in d.look(code=1), "no file")
     equal(d.monitors(), on(*"abcdef"), "all monitors stay")
@@ -78,6 +79,33 @@ def test_discover(lab: Lab) -> None:
     check("! pause      g" in d.look("--any-loss"), "a loss that is true")
     equal(lab.cli(coordinator, "monitor", "remove", "--source", "discover/fleet", "--yes").returncode, 0, "all monitors of a source")
     equal([m["name"] for m in coordinator.api.items("/api/v1/monitors")], ["mine"], "what is left")
+
+
+@needs(seconds=5)
+def test_discover_large_loss(lab: Lab) -> None:
+    """Of too many targets that leave, those that work are paused. A dead one alerts until it returns or the loss is accepted, and new ones are added."""
+    site, c = Site(lab), lab.coordinator().start()
+    lab.regions(c, ["tokyo"])
+    lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo").start())
+    d = Discovery(lab, c, template={"name": "{label name}", "external_id": "{label name}", "http": "{address}", "interval": "5s"})
+    dead = f"http://127.0.0.1:{free_port()}/"
+
+    def publish(names: str) -> None:
+        write(d.targets, json.dumps([{"targets": [(dead if name == "x" else site.url) + f"?{name}"], "labels": {"name": name}} for name in names]))
+
+    publish("abcdx")
+    d.look()
+    for names in "abe", "abefgh":
+        publish(names)
+        check("1 of them can still alert" in d.look(code=1), "the dead target is reported")
+        equal(d.monitors(), {**dict.fromkeys(names + "x", "on"), "c": GONE, "d": GONE}, "the monitors")
+    check("--only fleet --any-loss" in " ".join(lab.cli(c, "status").stdout.split()), "the status has the command")
+    lab.wait_state(c, "x", "down")
+    for names, options, code in ("abx", ["--any-loss"], 0), ("e", [], 1), ("e", ["--any-loss"], 0):
+        publish(names)
+        d.look(*options, code=code)
+        equal(c.api.must("GET", "/api/v1/status").get("missing_targets"), {"fleet": 1} if code else None, f"the status with {names} {options}")
+    equal(d.monitors()["x"], GONE, "the accepted loss")
 
 
 @needs()
@@ -226,8 +254,8 @@ def test_discover_customers(lab: Lab) -> None:
     lab.cli(coordinator, "monitor", "remove", "--org", "globex", "--yes")
 
     Discovery(lab, coordinator, organization="initech")
-    check("2 of 2 monitors have lost their targets" in d.look(code=1), "another organization in the file")
-    check("2 created" in d.look("--any-loss"), "the same, and it is meant")
+    check("2 of them can still alert" in d.look(code=1), "another organization in the file")
+    check("2 paused" in d.look("--any-loss"), "the same, and it is meant")
     equal(owners(), [("acme", "a", True), ("acme", "b", True), ("initech", "a", False), ("initech", "b", False)], "all monitors afterwards")
 
 
