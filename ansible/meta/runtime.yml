@@ -1,11 +1,13 @@
 ---
 requires_ansible: ">=2.14.0"
 plugin_routing:
+  action:
+    # Unlike action_plugin below, a redirect makes ansible-playbook itself import the plugin, which then notices the end of the run.
+    maintenance:
+      redirect: quorate.quorate.run_reason
   modules:
     apply:
       action_plugin: quorate.quorate.apply_documents
-    maintenance:
-      action_plugin: quorate.quorate.run_reason
     probe:
       action_plugin: quorate.quorate.external
     quorum:

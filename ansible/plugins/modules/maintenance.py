@@ -23,6 +23,13 @@ options:
     description:
       - The time after which the window ends by itself, for example C(30m). Required to start one.
     type: str
+  end_with_run:
+    description:
+      - End the window when ansible-playbook exits, unless a task has ended it. So a deploy pages if it fails, is interrupted, or loses its hosts.
+      - For this, a process waits on the controller, and then uses the connection of this task once more.
+    type: bool
+    default: false
+    version_added: 0.12.0
   monitors:
     description:
       - These monitors, by name, external_id or id.
@@ -65,20 +72,18 @@ notes:
 
 EXAMPLES = r"""
 - name: Deploy the shop
-  block:
+  hosts: shop
+  become: true
+  pre_tasks:
     - name: Start the window
-      quorate.quorate.maintenance: {services: [shop], duration: 30m}
+      quorate.quorate.maintenance: {services: [shop], duration: 30m, end_with_run: true}
       delegate_to: coordinator.example.net
-      become: true
       run_once: true
-
-    - name: Install the release
-      ansible.builtin.include_role: {name: shop}
-  always:
-    - name: End it, so that a failed deploy pages
+  roles: [shop]
+  post_tasks:
+    - name: End it, after the handlers of the role
       quorate.quorate.maintenance: {services: [shop], state: ended}
       delegate_to: coordinator.example.net
-      become: true
       run_once: true
 """
 
@@ -142,6 +147,7 @@ def main() -> None:
     module = AnsibleModule(supports_check_mode=True, required_if=[("state", "started", ("duration",))], argument_spec=argument_spec(
         state={"type": "str", "choices": ["started", "ended"], "default": "started"},
         duration={"type": "str"},
+        end_with_run={"type": "bool", "default": False},  # for the action plugin
         monitors={"type": "list", "elements": "str"},
         services={"type": "list", "elements": "str"},
         labels={"type": "dict"},

@@ -11,7 +11,7 @@ from deployment.fleet import HERE, Fleet
 from deployment.published import debian_packages
 from kit.ansible import MONITOR, coordinator_and_ways, outcome
 from kit.manual_hosts import block
-from kit.playbook import Recap, as_user, local
+from kit.playbook import Recap, as_user, environment, local
 from lab import Lab, check, equal, free_port, wait_for, write
 from needs import needs
 from peers import Nginx, server
@@ -63,6 +63,30 @@ def test_ansible_maintenance(lab: Lab) -> None:
               (outcomes, windows, warns), f"{options}: {results}")
 
 
+@needs("slow", seconds=20)
+def test_ansible_deploy_recipe(lab: Lab) -> None:
+    """With the manual's play, handlers run inside the window, and none is left after a deploy that works, fails or loses its host."""
+    c, socket, _, _ = coordinator_and_ways(lab)
+    c.api.must("POST", "/api/v1/apply", {"monitors": MONITORS})
+    play = yaml.safe_load(block("docs/ansible.md", "yaml", "end_with_run"))[0]
+    for task in play["pre_tasks"] + play["post_tasks"]:
+        task[MAINTENANCE].update(socket)
+    write(lab.file("deploy.yml"), json.dumps([{**play, "serial": 1, "become": False, "gather_facts": False}]), 0o600)
+    write(lab.file("hosts"), "[shop]\nweb1\nweb2\n[quorate_coordinator]\ncoordinator\n[all:vars]\nansible_connection=local\n")
+    lose = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": free_port(), "ansible_ssh_common_args": "-F /dev/null"}
+    windows = {"ansible.builtin.uri": {"url": f"http://127.0.0.1:{c.port}/api/v1/maintenances", "headers": {"Authorization": f"Bearer {c.api.key}"}}}
+    for part, tasks in {"tasks": [{"ansible.builtin.set_fact": lose, "when": "case == 'lost'"},
+                                  {"ansible.builtin.command": "test {{ case }} != fails", "notify": "restart"}],
+                        "handlers": [{"name": "restart", **windows, "register": "list", "failed_when": "not list.json['items'] | selectattr('on') | list"}]}.items():
+        os.makedirs(lab.file(f"roles/shop/{part}"))
+        write(lab.file(f"roles/shop/{part}/main.yml"), json.dumps(tasks), 0o600)
+    for case, restarts in ("works", 2), ("fails", 0), ("lost", 0):
+        done = subprocess.run(["ansible-playbook", "-i", "hosts", "deploy.yml", "-e", f"case={case}"], env=environment(lab, ANSIBLE_PIPELINING="1"),
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, cwd=lab.dir, timeout=400)
+        left = sum(window["on"] for window in c.api.items("/api/v1/maintenances"))
+        equal((done.returncode == 0, done.stdout.count("RUNNING HANDLER"), left), (case == "works", restarts, 0), f"{case}: {done.stdout[-2000:]}{done.stderr}")
+
+
 @needs("slow", seconds=15)
 def test_ansible_job_script(lab: Lab) -> None:
     """The script from the module reports to a door with a self-signed certificate. Only a task with no_log gets it."""
@@ -100,7 +124,7 @@ def test_hosts_daily_work(lab: Lab) -> None:
     write(fleet.folder + "/roles/shop/tasks/main.yml", json.dumps([{
         "ansible.builtin.shell": f"touch {closed}; sleep 20; {{{{ last | default('rm {closed}') }}}}", "delegate_to": "localhost", "become": False, "changed_when": False}]))
     deploy, cron = (yaml.safe_load(block("docs/ansible.md", "yaml", words).replace("minute: 30, hour: 3, ", ""))[0] for words in ("any_errors_fatal", "job_script"))
-    write(fleet.folder + "/deploy.yml", json.dumps([{**deploy, "hosts": host.name, "tasks": deploy["tasks"] + cron["tasks"]}]))
+    write(fleet.folder + "/deploy.yml", json.dumps([{**deploy, "hosts": host.name, "tasks": cron["tasks"]}]))
 
     def play(*options: str) -> Recap:
         done = subprocess.run(["ansible-playbook", "deploy.yml", "-vvv", "--diff", "--vault-password-file", fleet.vault_password, *options], env=as_user(lab),
