@@ -8,6 +8,8 @@ plugin_routing:
   modules:
     apply:
       action_plugin: quorate.quorate.apply_documents
+    monitor:
+      action_plugin: quorate.quorate.job_errors
     probe:
       action_plugin: quorate.quorate.external
     quorum:

@@ -46,6 +46,9 @@ json_t *jobs_describe(const struct jobs *jobs, const struct id *monitor, const c
 		time_or_null(alert_wall_ms(h)), "started_at", json_time(job->started_wall_ms),
 		"ended_at", json_time(job->ended_wall_ms), "ran_ms", number_or_null(job->ran_ms),
 		"exit_status", number_or_null(job->exit_status), "output", h->record.output);
+	const struct registered *entry = registry_monitor(jobs->c->registry, monitor);
+	if (entry)
+		json_object_set_new(out, "schedule", json_string(entry->m.target));
 	if (h->schedule.zone)
 		json_object_set_new(out, "zone", json_string(zone_name(h->schedule.zone)));
 	free(address);

@@ -186,11 +186,15 @@ EXAMPLES = r"""
     expect: {port: closed}
   delegate_to: localhost
 
+- name: Find the zone in which cron runs it
+  quorate.quorate.time_zone_facts:
+
 - name: Expect the nightly backup
   quorate.quorate.monitor:
     name: backup
     type: heartbeat
     target: 30 3 * * *
+    expect: {time_zone: "{{ ansible_facts.quorate_time_zone }}"}
   delegate_to: coordinator.example.net
   become: true
   no_log: true
@@ -365,7 +369,9 @@ def main():
         client = Client(module.params)
         module.exit_redacted(**(present if module.params["state"] == "present" else absent)(client, module))
     except ApiError as e:
-        module.fail_json(msg="monitor '%s': %s" % (module.params["name"], str(e).replace("monitors[0].", "")))
+        message = "monitor '%s': %s" % (module.params["name"], str(e).replace("monitors[0].", ""))
+        # The action plugin shows job_error despite no_log. A heartbeat has no credentials that an error could quote.
+        module.fail_json(msg=message, **(dict(job_error=message) if module.params["type"] == "heartbeat" else {}))
 
 
 if __name__ == "__main__":

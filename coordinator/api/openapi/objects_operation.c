@@ -63,6 +63,7 @@ OBJECT(job) = {
 	{"words", "text", "What was reported last, or is missing."},
 	{"running", "boolean", "A start was reported, and no end since."},
 	{"due_at", "time|null", "When the next report is due."},
+	{"schedule?", "text", "The monitor's target."},
 	{"zone?", "text", "The time zone of its schedule; absent for an interval."},
 	{"alert_at", "time|null", "When a missing report opens an alert; null: one is open already."},
 	{"started_at", "time|null", NULL},

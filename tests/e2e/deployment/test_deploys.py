@@ -105,6 +105,20 @@ def test_ansible_job_script(lab: Lab) -> None:
     wait_for(lambda: c.api.must("GET", "/api/v1/monitors/backup")["state"] == "up", "the job's report")
 
 
+@needs("slow", seconds=10)
+def test_ansible_job_schedule(lab: Lab) -> None:
+    """The manual's job is expected in the zone of its host, and a wrong schedule is explained despite no_log."""
+    c, socket, _, _ = coordinator_and_ways(lab)
+    zone, job, *_ = yaml.safe_load(block("docs/ansible.md", "yaml", "job_script"))[0]["tasks"]
+    tasks = [{**zone, "environment": {"TZ": "Asia/Tokyo"}},
+             *({MONITOR: {**job[MONITOR], **socket, **more}, "no_log": True} for more in ({}, {"target": "30 25 * * *"}))]
+    book = write(lab.file("job.yml"), json.dumps([{"hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": tasks}]), 0o600)
+    done = subprocess.run(["ansible-playbook", book], env=environment(lab), stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=400)
+    check(done.returncode == 2 and "30 25 * * *" in " ".join(done.stderr.split()), f"the error: {done.stdout}{done.stderr}")
+    shown = lab.cli(c, "monitor", "heartbeat", "backup of localhost").stdout
+    check("30 3 * * * (Asia/Tokyo)" in shown, shown)
+
+
 @needs("netns", "root", "peers", "hosts", "by_name", limit=1800)
 def test_hosts_daily_work(lab: Lab) -> None:
     """The manual's tasks in one play: a deploy under maintenance, and a cron job. Only a failed deploy raises an alert."""
