@@ -278,6 +278,19 @@ static void gone_stops_the_channel(void **state)
 	assert_null(find_trouble(s).name);
 }
 
+#define MOVED_TO(url)                                                                              \
+	"HTTP/1.1 302 Found\r\nLocation: " url "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
+
+static void apps_script_redirects_after_the_delivery(void **state)
+{
+	struct stage *s = *state;
+	SCRIPT(s, MOVED_TO("https://script.googleusercontent.com.example/macros/echo"),
+		MOVED_TO("https://script.googleusercontent.com/macros/echo?lib=a"), OK200);
+	send_one(s, 1, 1);
+	fixture_wait(s->f, has_ended, s);
+	assert_counts(s, 0, 1, 1, 0);
+}
+
 static void a_redirect_is_a_failure(void **state)
 {
 	struct stage *s = *state;
@@ -889,6 +902,7 @@ int main(void)
 		STAGED(what_nobody_takes_in_time_is_a_dead_letter),
 		STAGED(gone_stops_the_channel),
 		STAGED(a_redirect_is_a_failure),
+		STAGED(apps_script_redirects_after_the_delivery),
 		STAGED(silence_ends_with_the_timeout),
 		STAGED(a_receiver_that_asks_for_a_pause_gets_it),
 		STAGED(a_flood_of_an_answer_is_cut_off),

@@ -60,6 +60,15 @@ static int64_t until_reset_s(CURL *easy)
 	return left_s > 0 ? left_s : 0;
 }
 
+/* Google Apps Script runs the script, and then redirects to its output. */
+static bool redirects_to_output(CURL *easy)
+{
+	static constexpr char prefix[] = "https://script.googleusercontent.com/";
+	const char *location = nullptr;
+	(void)curl_easy_getinfo(easy, CURLINFO_REDIRECT_URL, &location);
+	return location && strncmp(location, prefix, strlen(prefix)) == 0;
+}
+
 static void on_transfer(void *arg, CURL *easy, CURLcode code)
 {
 	struct delivery *d = arg;
@@ -79,6 +88,8 @@ static void on_transfer(void *arg, CURL *easy, CURLcode code)
 		response.retry_after_s = until_reset_s(easy);
 	if (code == CURLE_WRITE_ERROR && d->received_bytes > RESPONSE_MAX_BYTES)
 		response.code = CURLE_OK; /* we cut it off; its status counts */
+	if (response.status == 302 && redirects_to_output(easy))
+		response.status = 200;
 	d->classify(&response, &result);
 	result.is_public_error = transfer_has_public_error(easy);
 	delivery_free(d);
