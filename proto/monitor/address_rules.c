@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: MIT
 #include "proto/monitor/address_rules.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 const char *const address_choice_names[] = {"any", "all", NULL};
 
 /* ---- expect.working_addresses and expect.working_hosts: a number, or "all" */
 
+/* Forms and templates give a string where a word is accepted too. */
 static int working_decode(const json_t *in, int64_t *working, int max)
 {
-	if (json_is_string(in) && strcmp(json_string_value(in), "all") == 0)
+	const char *text = json_string_value(in);
+	int64_t n = text && text[strspn(text, "0123456789")] == '\0' ? strtoll(text, nullptr, 10)
+								     : json_integer_value(in);
+
+	if (text && strcmp(text, "all") == 0)
 		*working = WORKING_ALL;
-	else if (json_integer_value(in) >= 1 && json_integer_value(in) <= max)
-		*working = json_integer_value(in);
+	else if (n >= 1 && n <= max)
+		*working = n;
 	else
 		return -1;
 	return 0;

@@ -38,6 +38,8 @@ static void options_that_do_not_fit_are_refused(void **state UNUSED)
 	// clang-format off
 	static const char *const cases[][3] = {
 		{"'ping': 'a.test', 'request': {" B "}, 'expect': {'working_hosts': 3}", "expect.working_hosts", "3 can never be reached with 2 hosts"},
+		{"'ping': 'a.test', 'request': {" B "}, 'expect': {'working_hosts': '3'}", "expect.working_hosts", "3 can never be reached with 2 hosts"},
+		{"'ping': 'a.test', 'request': {" B "}, 'expect': {'working_hosts': '2x'}", "expect.working_hosts", "from 1 to 8, or all"},
 		{"'ping': 'a.test', 'request': {" B "}, 'expect': {'working_hosts': 0}", "expect.working_hosts", "from 1 to 8, or all"},
 		{"'ping': 'a.test', 'expect': {'working_hosts': 'all'}", "expect.working_hosts", "has no effect"},
 		{"'ping': 'a', 'request': {'other_hosts': ['b', 'c', 'd', 'e', 'f', 'g', 'h', 'i']}", "request.other_hosts", "7"},
