@@ -69,7 +69,8 @@ static void convert_url(struct import *im, const char *field, const json_t *valu
 	const char *url = json_string_value(value) ? json_string_value(value) : "";
 
 	if (!import_is_empty(json_object_get(im->source, "dns"))) {
-		import_map(im, field, "request.server", json_string(url));
+		import_map(im, field, "request.server",
+			json_string(url_scheme_is(url, "dns") ? url_after_scheme(url) : url));
 		return;
 	}
 	if (url_is_http(url) || (im->steps && strncmp(url, "{{", 2) == 0)) {

@@ -113,7 +113,7 @@ static const struct import_case endpoints[] = {
 	 "- {name: c, url: 'tls://c.example:636', conditions: ['[CERTIFICATE_EXPIRATION] > 48h']}\n"
 	 "- {name: d, url: 'starttls://d.example:587', conditions: ['[CERTIFICATE_EXPIRATION] > "
 	 "48h']}\n"
-	 "- name: e\n  url: 192.0.2.53\n  conditions: ['[BODY] == 192.0.2.1', '[DNS_RCODE] == "
+	 "- name: e\n  url: dns://192.0.2.53\n  conditions: ['[BODY] == 192.0.2.1', '[DNS_RCODE] == "
 	 "NOERROR']\n"
 	 "  dns: {query-name: example.com, query-type: A}\n"
 	 "- {name: u, url: 'udp://u.example:5060', body: 'a\\b', conditions: ['[BODY] == "
