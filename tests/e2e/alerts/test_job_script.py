@@ -74,6 +74,7 @@ ROWS = [
     Row("the job removes temporary files", "$report /bin/sh -c '/bin/rm -r tmp/*; /bin/cat data >&2; exit 3'", 3, b"", DATA),
     *(Row(f"without {tool}", f"rm bin/{tool}; $report /bin/sh -c '/bin/cat data >&2; echo out; exit 3'", 3, b"out\n", DATA, None)
       for tool in ("cat", "mktemp", "mkfifo", "tee", "tail", "tr")),
+    Row("tee exits early", "rm bin/tee; ln -s /bin/true bin/tee; $report --with-stdout /bin/sh -c '/bin/cat data >&2 && /bin/cat data'", 0, DATA, DATA, None),
     Row("without curl", "rm bin/curl; $report /bin/sh -c 'echo out; exit 3'", 3, b"out\n", None, reported=False),
     Row("the coordinator rejects the report", "sed -i 's,/beat/,/beat/x,' script; $report /bin/echo out", 0, b"out\n", None, reported=False),
     Row("the coordinator is down", """sed -i "s,:$PORT/,:$CLOSED_PORT/,; s/in 1 2 4 8 16/in 0/" script; $report /bin/echo out""",
