@@ -10,7 +10,8 @@
 
 struct challenge {
 	const char *header, *value, *vendor;
-	bool is_cookie; /* `value` is the beginning of a cookie's name */
+	/* For a cookie, `value` is the beginning of its name. */
+	enum { CHALLENGE_HEADER, CHALLENGE_SETS_COOKIE, CHALLENGE_DELETES_COOKIE } mark;
 };
 
 /* Returns the value of the response header NAME, borrowed; or NULL.

@@ -20,7 +20,8 @@ static const char *header_of(const char *name, size_t index, const void *arg)
 static bool asks_for(const struct header_rule *rule, const struct challenge *c)
 {
 	return !rule->absent && strcasecmp(rule->name, c->header) == 0 &&
-	       (!c->is_cookie || (rule->matches && strcasestr(rule->matches, c->vendor)));
+	       (c->mark == CHALLENGE_HEADER ||
+		       (rule->matches && strcasestr(rule->matches, c->vendor)));
 }
 
 static bool is_expected(const struct expect *expect, const struct challenge *c, int64_t status)

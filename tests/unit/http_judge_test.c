@@ -94,7 +94,9 @@ static void write_servers(char *out, size_t room)
 		" location /six { return 302 http://[::1]/; }\n"
 		" location /aws { add_header x-amzn-waf-action challenge always; return 202; }\n"
 		" location /cloudflare { add_header cf-mitigated challenge always; return 403; }\n"
-		" location /anubis { add_header Set-Cookie 'techaro.lol-anubis-auth=; Max-Age=0';\n"
+		" location /denied { add_header Set-Cookie 'techaro.lol-anubis-auth$arg_n=; Max-Age=0';\n"
+		"  return 200; }\n"
+		" location /anubis {\n"
 		"  add_header Set-Cookie 'techaro.lol-anubis-cookie-$arg_n=$arg_v; Path=/'; return 200; }\n"
 		" location /admitted { add_header Set-Cookie 'techaro.lol-anubis-auth=ey.J.x';\n"
 		"  add_header Set-Cookie 'last=techaro.lol-anubis-cookie-verification=1'; return 200; }\n"
@@ -750,6 +752,8 @@ static void challenges_are_failures_unless_expected(void **state UNUSED)
 		{"/anubis?n=verification&v=5f",
 			"expect: {headers: [{name: Set-Cookie, matches: anubis}]}", "ok", NULL},
 		{"/anubis?n=verification&v=", "", "ok", NULL},
+		{"/denied", "", "http.challenge", "Anubis"},
+		{"/denied?n=-0a1b2c3d", "", "http.challenge", "Anubis"},
 		{"/admitted", "", "ok", NULL},
 	};
 	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
