@@ -166,8 +166,12 @@ static void next_outage(void *arg)
 	if (!take_newest(s)) {
 		next_monitor(s);
 	} else if ((int64_t)json_array_size(s->items) == s->limit) {
-		snprintf(cursor, sizeof(cursor), "%" PRId64 "%s%s", s->outage.to_s,
-			s->batch ? "." : "", s->batch ? id_format(&s->monitor, id) : "");
+		/* The present time would be the end of an ongoing outage on the next page. */
+		bool goes_on = s->batch && s->outage.to_s == s->reading.now_s;
+
+		snprintf(cursor, sizeof(cursor), "%" PRId64 "%s%s",
+			goes_on ? INT64_MAX : s->outage.to_s, s->batch ? "." : "",
+			s->batch ? id_format(&s->monitor, id) : "");
 		reply_list(s->r, json_incref(s->items), cursor);
 	} else if (s->outage.alert_case[0]) {
 		store_query_alert(s->r->coordinator->store, s->outage.alert_case, alert_cb, s);

@@ -33,6 +33,10 @@ def test_outages_of_all(lab):
 
     for n in 1, 2:
         wait_for(lambda: all(len(of(m)) == n for m in failing), "the outages", 30)
+        first = c.api.must("GET", f"{V1}/reports/outages?limit={n}")
+        seconds = of(failing[0])[0]["seconds"]
+        wait_for(lambda: of(failing[0])[0]["seconds"] > seconds, "a later second")
+        equal(c.api.must("GET", f"{V1}/reports/outages?cursor={first['next_cursor']}")["items"][0]["to"], None, "the end of an ongoing outage on a later page")
         server = Taker(lab, "127.0.0.1", port)
         wait_for(lambda: all(of(m)[0]["to"] for m in failing), "their ends", 30)
         if n == 1:
