@@ -36,6 +36,8 @@ struct stage {
 	const int *status; /* of the answers to CONNECT, each for one; 0: there is no answer */
 	struct buf asked;  /* what the proxy was asked for, for example "192.0.2.1:80 " */
 	struct buf hosts;  /* what stood in the header Host of the requests behind the tunnels */
+	bool server_hangs; /* behind a tunnel */
+	int port;          /* of the server */
 	CURLcode code;
 };
 
@@ -44,7 +46,7 @@ struct stage {
 static void answer(struct stage *s, int fd, const char *request)
 {
 	char target[80], reply[80];
-	int status = 200;
+	int status = s->server_hangs ? 0 : 200;
 	if (sscanf(request, "CONNECT %79s", target) == 1) {
 		assert_int_equal(buf_printf(&s->asked, "%s ", target), 0);
 		status = *s->status++;
@@ -104,6 +106,7 @@ static int open_stage(void **state)
 	assert_int_equal(bind(fd, (struct sockaddr *)&a, size), 0);
 	assert_int_equal(listen(fd, 8), 0);
 	assert_int_equal(getsockname(fd, (struct sockaddr *)&a, &size), 0);
+	s->port = 80;
 	s->loop = loop_new();
 	loop_fd_init(&s->listener, s->loop, fd, on_connect, s);
 	loop_fd_set(&s->listener, WATCH_READ);
@@ -149,10 +152,11 @@ static void request(struct stage *s, const char *addresses, const int *status)
 {
 	char entry[200];
 	CURL *easy = curl_easy_init();
-	snprintf(entry, sizeof(entry), "shop.test:80:%s", addresses);
+	snprintf(entry, sizeof(entry), "shop.test:%d:%s", s->port, addresses);
 	struct curl_slist *names = curl_slist_append(NULL, entry);
 	s->status = status;
 	curl_easy_setopt(easy, CURLOPT_URL, "http://shop.test/");
+	curl_easy_setopt(easy, CURLOPT_PORT, (long)s->port);
 	curl_easy_setopt(easy, CURLOPT_RESOLVE, names);
 	curl_loop_start_within(s->curl, easy, TIMEOUT_MS, on_done, s);
 	loop_run(s->loop);
@@ -210,12 +214,52 @@ static void silence_ends_in_time(void **state)
 		buf_text(&s->asked), "198.51.100.1:80 198.51.100.2:80 198.51.100.3:80 ");
 }
 
+static void a_retry_asks_for_the_next_address(void **state)
+{
+	struct stage *s = *state;
+	s->server_hangs = true;
+	for (int i = 0; i < 3; i++)
+		request(s, "198.51.100.1,198.51.100.2", (const int[]){200});
+	assert_string_equal(
+		buf_text(&s->asked), "198.51.100.1:80 198.51.100.2:80 198.51.100.1:80 ");
+}
+
+/* The kernel accepts the connections, and nothing responds. */
+static void a_retry_connects_to_the_next_address(void **state)
+{
+	struct stage *s = *state;
+	struct sockaddr_in a = {.sin_family = AF_INET};
+	int listener[2];
+	for (uint32_t i = 0; i < 2; i++) {
+		a.sin_addr.s_addr = htonl(INADDR_LOOPBACK + 1 + i);
+		listener[i] = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+		assert_int_equal(bind(listener[i], (struct sockaddr *)&a, sizeof(a)), 0);
+		assert_int_equal(listen(listener[i], 8), 0);
+		assert_int_equal(
+			getsockname(listener[i], (struct sockaddr *)&a, &(socklen_t){sizeof(a)}),
+			0);
+	}
+	s->port = ntohs(a.sin_port);
+	s->rules.proxy = NULL;
+	for (int i = 0; i < 4; i++) {
+		request(s, "127.0.0.2,127.0.0.3", NULL);
+		assert_int_equal(s->code, CURLE_OPERATION_TIMEDOUT);
+		assert_int_equal(close(accept(listener[i % 2], NULL, NULL)), 0);
+	}
+	close(listener[0]);
+	close(listener[1]);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(
 			the_proxy_gets_permitted_addresses_only, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(silence_ends_in_time, open_stage, close_stage),
+		cmocka_unit_test_setup_teardown(
+			a_retry_asks_for_the_next_address, open_stage, close_stage),
+		cmocka_unit_test_setup_teardown(
+			a_retry_connects_to_the_next_address, open_stage, close_stage),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
