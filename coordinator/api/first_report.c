@@ -11,6 +11,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
+#include "proto/base/url.h"
 #include "proto/monitor/host_list.h"
 
 #include <stdlib.h>
@@ -189,6 +190,31 @@ static void add_remedy(struct first_report *f, const char *name, const json_t *e
 	free(regions);
 }
 
+/* The check fails at the end of a redirect, which may be no fault of the target: a login page has
+ * the status 401, and a back end leads to its public name. */
+static void add_redirect_remedy(
+	struct first_report *f, const struct monitor *m, const char *name, const json_t *vote)
+{
+	const json_t *hops = json_object_get(vote, "hops");
+	size_t n = json_array_size(hops);
+	char first[URL_HOST_SIZE], last[URL_HOST_SIZE];
+
+	if (m->type != CHECK_HTTP || n < 2)
+		return;
+	long long status = value_int(json_array_get(hops, n - 1), "status", 0);
+
+	url_host(member_text_or_empty(json_array_get(hops, 0), "url"), first);
+	url_host(member_text_or_empty(json_array_get(hops, n - 1), "url"), last);
+	if (status == 401 || status == 405)
+		add_notice(f,
+			line("%s: a redirect ends in status %lld; if that is intended, accept it with --status %lld (expect.status), or check only the redirect with --no-follow (expect.follow)",
+				name, status, status));
+	else if (!host_same(first, last))
+		add_notice(f,
+			line("%s: it fails behind a redirect to %s; to check only the target itself, use --no-follow (expect.follow), or expect its redirect with --status (expect.status)",
+				name, last));
+}
+
 /* The region of a vote in which host I fails (FAILS) or works; NULL: there is none. */
 static const char *region_of_host(const json_t *votes, size_t i, bool fails)
 {
@@ -277,6 +303,8 @@ static void describe(struct first_report *f, const struct monitor *m, const char
 		json_array_append_new(f->warnings, warning_of(name, result, detail));
 	f->n_unnamed[result] += warns && !is_named;
 	add_remedy(f, name, explanation, &s, result);
+	if (result == FIRST_DOWN)
+		add_redirect_remedy(f, m, name, vote);
 	add_unreached_hosts(f, m, name, json_object_get(explanation, "votes"));
 	if (redirect)
 		add_notice(f, line("%s: %s", name, redirect));

@@ -431,6 +431,8 @@ const struct translation catalog_ja[] = {
 		"シークレットは投票するプローブにしか送らないため、効果がありません。ここでは false にしてください"},
 
 	/* ---- the review of a change */
+	{"%s: a redirect ends in status %lld; if that is intended, accept it with --status %lld (expect.status), or check only the redirect with --no-follow (expect.follow)", "%s: リダイレクト先がステータス %lld を返します。意図どおりなら --status %lld（expect.status）で許可するか、--no-follow（expect.follow）でリダイレクトだけをチェックしてください"},
+	{"%s: it fails behind a redirect to %s; to check only the target itself, use --no-follow (expect.follow), or expect its redirect with --status (expect.status)", "%s: リダイレクト先の %s で失敗します。対象そのものだけをチェックするには、--no-follow（expect.follow）を使うか、--status（expect.status）でリダイレクトを期待してください"},
 	{"%s. Monitors (%zu): %s", "%s。モニター（%zu 件）：%s"},
 	{"%s. Routes (%zu): %s", "%s。ルート（%zu 件）：%s"},
 	{"%s. Rotas (%zu): %s", "%s。当番表（%zu 件）：%s"},
