@@ -76,6 +76,8 @@ struct coordinator {
 	const char *standby_problem;
 	int64_t started_wall_ms;
 	struct apply *applying;     /* the requests of api/apply.c that are under way */
+	struct waiting *waiting;    /* the requests that wait in api/first_results.c */
+	bool is_stopping;           /* a signal has asked for that */
 	struct follower *followers; /* the readers of api/stream.c */
 	struct versions *overviews; /* the versions sent to readers of api/overview */
 	json_t *usual_times;        /* the cache of api/overview/usual.c */

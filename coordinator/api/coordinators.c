@@ -6,6 +6,7 @@
  */
 #include "coordinator/api/coordinators.h"
 
+#include "coordinator/api/first_results.h"
 #include "coordinator/api/handlers.h"
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/explain/json.h"
@@ -171,6 +172,7 @@ static void handle_coordinators_drain(struct api_request *r)
 	*h = (struct hand_over){.c = c, .r = r, .until_ms = clock_now_ms() + PATIENCE_MS};
 	timer_init(&h->timer, c->loop, look, h);
 	c->handing_over = h;
+	(void)first_results_hurry(c);
 	timer_set(&h->timer, 0);
 }
 

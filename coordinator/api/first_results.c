@@ -14,6 +14,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <utlist.h>
 
 #define MARGIN_MS   5000 /* besides the timeout of the check */
 #define WAIT_MAX_MS 30000
@@ -32,6 +33,7 @@ struct waiting {
 	struct task task;
 	struct timer poll;
 	struct first_report *report;
+	struct waiting *prev, *next; /* in coordinator.waiting */
 };
 
 bool first_results_are_due(struct registry *registry, const struct plan_item *item)
@@ -92,7 +94,8 @@ static bool examine(struct waiting *w, const struct monitor *m)
 		     most_have_reported(explanation);
 	bool is_awaited =
 		(!works || monitor_has_other_hosts(m)) && expects_votes(c, &m->id, explanation);
-	bool is_done = !is_awaited || clock_now_ms() - w->started_at_ms >= limit_ms;
+	bool is_done = !is_awaited || c->is_stopping || c->handing_over ||
+		       clock_now_ms() - w->started_at_ms >= limit_ms;
 
 	if (is_done)
 		first_report_add(w->report, m, explanation, is_awaited);
@@ -145,6 +148,7 @@ static void waiting_free(void *arg)
 {
 	struct waiting *w = arg;
 
+	DL_DELETE(w->r->coordinator->waiting, w);
 	task_stop(&w->task);
 	timer_clear(&w->poll);
 	first_report_free(w->report);
@@ -167,7 +171,18 @@ void first_results_reply(struct api_request *r, int status, struct buf *head, st
 	*head = *ids = (struct buf){0};
 	timer_init(&w->poll, r->coordinator->loop, poll_cb, w);
 	api_keep(r, w, waiting_free);
+	DL_APPEND(r->coordinator->waiting, w);
 	poll_cb(w);
+}
+
+bool first_results_hurry(struct coordinator *c)
+{
+	struct waiting *w;
+
+	DL_FOREACH (c->waiting, w)
+		if (timer_is_set(&w->poll))
+			timer_set(&w->poll, 0);
+	return c->waiting != nullptr;
 }
 
 void first_results_reply_json(struct api_request *r, int status, json_t *body, const struct id *id)

@@ -18,6 +18,9 @@ bool first_results_are_due(struct registry *registry, const struct plan_item *it
 void first_results_reply(struct api_request *r, int status, struct buf *head, struct buf *ids);
 /* The same for the monitor ID (NULL: none), with the members of BODY, which it takes. */
 void first_results_reply_json(struct api_request *r, int status, json_t *body, const struct id *id);
+/* Call it when C has begun to stop or to hand over, so that those who wait get their responses
+ * soon. Returns whether anybody waits. */
+bool first_results_hurry(struct coordinator *c);
 
 extern const struct schema first_results_request_schema; /* {"monitors"} */
 

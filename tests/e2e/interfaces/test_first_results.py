@@ -64,7 +64,7 @@ def test_first_results_of_commands(lab: Lab) -> None:
 @needs("peers", seconds=12)
 def test_first_results_of_api(lab: Lab) -> None:
     """The API waits only on request. A region that may not contact the target gets a remedy, and a frozen probe leaves a monitor pending.
-    A restart during the wait changes no exit status."""
+    A stop ends the wait with a response."""
     names = Unbound(lab, records={"www.example.net": "127.0.0.1"}).run()
     c = lab.coordinator(channels=[Receiver(lab).channel]).start()
     base = f"http://www.example.net:{Site(lab, rules=RULES).port}"
@@ -88,10 +88,10 @@ def test_first_results_of_api(lab: Lab) -> None:
     has_lines(apply(lab, c, [{**shop, "name": "late", "timeout": "1s"}]), "late: has no result yet")
     equal(results("POST", "/apply?wait=true", {"monitors": [{**shop, "name": "plain", "interval": "5m"}]}), {}, "another interval")
     with ThreadPoolExecutor() as pool:
-        interrupted = pool.submit(apply, lab, c, [{**shop, "name": "last", "timeout": "25s"}])
+        interrupted = pool.submit(results, "POST", "/monitors?wait=true", {**shop, "name": "last", "timeout": "25s"})
         wait_for(lambda: c.api.call("GET", "/api/v1/monitors/last").status == 200, "the change")
         c.stop()
-        check("the change is stored, but" in interrupted.result(), "the messages of an interrupted wait")
+        equal(interrupted.result(), {"last": "pending"}, "the response to an interrupted wait")
 
 
 @needs("peers", seconds=8)
