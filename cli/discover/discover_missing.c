@@ -5,19 +5,14 @@
  */
 #include "cli/discover/discover.h"
 
-#include "cli/client/pool.h"
-#include "proto/base/clock.h"
+#include "cli/commands/checks_now.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/monitor/discovery_pause.h"
-#include "quorate/limits.h"
 
+#include <stdio.h>
 #include <stdlib.h>
-
-constexpr int CHECKS_AT_ONCE = 4;       /* the coordinator runs five for one organization */
-constexpr int64_t BEGIN_FOR_MS = 60000; /* the next scan goes on with the others */
-constexpr int64_t CHECK_WAIT_MS = TIMEOUT_MAX_MS + BROWSER_DELAY_MAX_MS + 30000;
 
 static const json_t *item_of(const struct scan *scan, const struct known_monitor *known)
 {
@@ -72,36 +67,23 @@ static bool finds_it_up(const json_t *trial)
 	return up > 0 && up >= value_int(trial, "quorum.up", 0);
 }
 
+static void checked_cb(void *arg, size_t index, const json_t *trial)
+{
+	struct scan *scan = arg;
+
+	if (finds_it_up(trial))
+		scan->known[index].step = STEP_PAUSE;
+}
+
 void scan_verify_missing(struct scan *scan)
 {
-	struct pool *pool = pool_new(scan->options->api->client, CHECK_WAIT_MS);
-	int64_t begin_until_ms = clock_now_ms() + BEGIN_FOR_MS;
-	struct pool_response response;
-	size_t next = 0;
+	json_t *ids = json_array();
 
-	for (int running = 0;;) {
-		for (; next < scan->n_known && running < CHECKS_AT_ONCE &&
-			clock_now_ms() < begin_until_ms;
-			next++) {
-			if (!is_worth_checking(scan, &scan->known[next]))
-				continue;
-			char *path = mem_printf("/api/v1/monitors/%s/check", scan->known[next].id);
-
-			pool_post(pool, path, nullptr, &scan->known[next]);
-			running++;
-			free(path);
-		}
-		if (running == 0)
-			break;
-		if (!pool_wait(pool, 1000, &response))
-			continue;
-		running--;
-		if (response.status == 200 && finds_it_up(response.body))
-			((struct known_monitor *)response.arg)->step = STEP_PAUSE;
-		json_decref(response.body);
-		free(response.error);
-	}
-	pool_free(pool);
+	for (const struct known_monitor *k = scan->known; k < scan->known + scan->n_known; k++)
+		json_array_append_new(
+			ids, is_worth_checking(scan, k) ? json_string(k->id) : json_null());
+	checks_now(scan->options->api->client, ids, checked_cb, scan);
+	json_decref(ids);
 }
 
 int scan_check_none_missing(const struct scan *scan, char why[DISCOVER_WHY_SIZE])

@@ -15,7 +15,7 @@ from lab import Coordinator, Lab, check, equal, free_port, wait_for
 from needs import needs
 from peers import Receiver, Site
 
-RULES = "location = /moved { return 301 /; } location = /admin { return 401; } location = /login { return 302 /admin; } location = /public { return 302 http://gone.example.net/; }"
+RULES = "location = /moved { return 301 /; } location = /admin { return 401; } location = /token { if ($http_x_token != right-token) { return 403; } return 200; } location = /login { return 302 /admin; } location = /public { return 302 http://gone.example.net/; }"
 
 
 def apply(lab: Lab, c: Coordinator, monitors: list[dict[str, Any]], *options: str) -> str:
@@ -57,6 +57,11 @@ def test_first_results_of_commands(lab: Lab) -> None:
         equal((done.returncode, "is down: status 401" in done.stderr), (0, warns), f"{words}: {done.stderr}")
     has_lines(apply(lab, c, [{"name": name, "http": f"{base}/{name}"} for name in ("login", "public")]), "login: is down", "public: is down",
               "login: a redirect ends in .*--status 401 .*--no-follow", "public: .*redirect to gone.example.net; .*--no-follow .*--status")
+    lab.cli(c, "secret", "set", "token", input="right-token")
+    apply(lab, c, [{"name": name, "http": base + "/token", "enabled": name == "api", "request": {"headers": {"X-Token": {"secret": "token"}}}} for name in ("api", "off")])
+    for value, options, warned in ("wrong-token", [], ["api"]), ("other-token", ["--no-wait"], []), ("right-token", [], []):
+        done = lab.cli(c, "secret", "set", "token", *options, input=value)
+        equal((done.returncode, re.findall(r"(\w+): is down with the new value: status 403", done.stderr)), (0, warned), f"{value}: {done.stderr}")
     many = apply(lab, c, [{"name": f"n{i}", "http": f"{base}/{'admin' if i >= 22 else ''}?{i}"} for i in range(45)])
     has_lines(many, *(f"n{i}: is down" for i in range(22, 42)), "further monitors that are down: 3")
 
