@@ -25,6 +25,7 @@ const struct metric metric_families[FAMILY_COUNT] = {
 	[FAMILY_VALUE] = {"quorate_value", "gauge", "monitor probe region", "The number extracted from the response body of the latest check"},
 	[FAMILY_MEASURE] = {"quorate_program_value", "gauge", "monitor probe region name unit", "Latest measurements of the program or ntp check, by name and unit"},
 	[FAMILY_CERTIFICATE] = {"probe_ssl_earliest_cert_expiry", "gauge", "monitor probe region", "Earliest certificate expiry in Unix time"},
+	[FAMILY_CERTIFICATE_SEVERITY] = {"quorate_certificate_severity", "gauge", "monitor probe region", "1 or 2 while the certificate is below the warning or critical threshold of the monitor; otherwise absent"},
 	[FAMILY_ICMP_DURATION] = {"probe_icmp_duration_seconds", "gauge", "monitor probe region phase", "Duration of the ping by phase"},
 	[FAMILY_REASON] = {"quorate_check_reason", "gauge", "monitor probe region reason class", "1 for the reason code of this probe's latest check, and its class"},
 	[FAMILY_DNS_DURATION] = {"probe_dns_duration_seconds", "gauge", "monitor probe region phase", "Duration of the DNS request by phase"},

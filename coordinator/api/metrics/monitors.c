@@ -129,9 +129,12 @@ static void sample(
 static void certificate_sample(struct scrape *s, const struct result *r)
 {
 	int64_t wall_ms = certificate_ends_wall_ms(&r->certificate);
+	int severity = r->severity[THRESHOLD_CERTIFICATE];
 
 	if (wall_ms != UNSET)
 		sample(s, FAMILY_CERTIFICATE, "", wall_ms - wall_ms % 1000, 1000);
+	if (severity == SEVERITY_WARNING || severity == SEVERITY_CRITICAL)
+		add_value(s, FAMILY_CERTIFICATE_SEVERITY, "", severity == SEVERITY_WARNING ? 1 : 2);
 }
 
 static void connection_samples(struct scrape *s, const struct result *r)

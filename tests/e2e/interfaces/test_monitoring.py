@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shutil
 from typing import Any
 
 import yaml
@@ -92,8 +93,9 @@ def test_monitoring_sites(lab: Lab) -> None:
     lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", allow=["127.0.0.0/8", "::1"], env={"SSL_CERT_FILE": ca}).start())
     c.api.must("POST", "/api/v1/apply", {"monitors": [
         {"name": name, "organization": organization, "http": f"https://localhost:{port}/{path}", "interval": "5s", **more}
-        for name, organization, path, more in (("shop", "default", "", {"service": "web"}), ("wiki", "default", "", {}), ("shop", "acme", "broken", {"service": "web"}))]})
-    wait_for(lambda: sorted(m["state"] for m in c.api.items("/api/v1/monitors")) == ["down", "up", "up"], "the states", 30)
+        for name, organization, path, more in (("shop", "default", "", {"service": "web"}), ("wiki", "default", "", {"expect": {"certificate_days": {"warning": 100}}}),
+                                               ("shop", "acme", "broken", {"service": "web"}))]})
+    wait_for(lambda: sorted(m["state"] for m in c.api.items("/api/v1/monitors")) == ["degraded", "down", "up"], "the states", 30)
     prometheus, dashboard = Prometheus(lab, scrape_of(lab, c, [])), json.loads(read(SITES))
     variables = {variable["name"]: variable for variable in dashboard["templating"]["list"]}
 
@@ -103,7 +105,7 @@ def test_monitoring_sites(lab: Lab) -> None:
     def shown(**values: str) -> list[list[tuple[str, int]]]:
         """For each panel, the labels and values of its series. A response time depends on the machine, so it is 0."""
         return [sorted(("/".join(sorted(labels.values())), 0 if "region" in labels else round(value))
-                       for labels, value in prometheus.values(filled(panel["targets"][0]["expr"], **values)))
+                       for labels, value in (row for target in panel["targets"] for row in prometheus.values(filled(target["expr"], **values))))
                 for panel in dashboard["panels"]]
 
     wait_for(lambda: prometheus.query("quorate_monitor_info"), "a scrape")
@@ -114,7 +116,16 @@ def test_monitoring_sites(lab: Lab) -> None:
     for name, expected in ("service", {"web"}), ("monitor", {"shop", "wiki"}):
         selector, label = re.findall(r"label_values\((.*), (\w+)\)", filled(variables[name]["query"], organization=choices["default"]))[0]
         equal({labels[label] for labels in prometheus.query(selector) if label in labels}, expected, f"the values of {name}")
-    equal(shown(), [[("", 2)], [("", 1)], [("", 0)], [("acme/shop", 3), ("shop", 1), ("wiki", 1)], [("tokyo", 0)], [("acme/shop", 0), ("shop", 1), ("wiki", 1)],
+    equal(shown(), [[("", 1)], [("", 1)], [("", 1)], [("acme/shop", 3), ("shop", 1), ("wiki", 2)], [("tokyo", 0)], [("acme/shop", 0), ("shop", 1), ("wiki", 1)],
                     [("acme/shop", 90), ("shop", 90), ("wiki", 90)]], "all monitors")
     equal(shown(organization=choices["default"], service="web"),
           [[("", 1)], [("", 0)], [("", 0)], [("shop", 1)], [("tokyo", 0)], [("shop", 1)], [("shop", 90)]], "one service of the organization default")
+    equal({target["refId"]: sorted(labels["monitor"] for labels in prometheus.query(filled(target["expr"]))) for target in dashboard["panels"][-1]["targets"]},
+          {"critical": [], "warning": ["wiki"], "healthy": ["shop", "shop"]}, "the colors of certificates")
+    prometheus.stop()
+    blackbox = os.path.join(ROOT, "packaging/monitoring/blackbox-rules.yml")
+    relabeling = [yaml.safe_load(rule) for rule in re.findall(r"^# +- (\{source_labels.*)", read(blackbox), re.M)]
+    shutil.rmtree(lab.file("tsdb"))
+    prometheus = Prometheus(lab, scrape_of(lab, c, [blackbox], metric_relabel_configs=relabeling))
+    wait_for(lambda: prometheus.query("probe_duration_seconds") and prometheus.query("probe_success"), "the recorded series")
+    equal(shown()[4], [("tokyo", 0)], "the regions with the relabeling of blackbox-rules.yml")
