@@ -5,8 +5,9 @@
  * A removed pager may have open incidents, which no other channel can resolve. So the outbox keeps
  * a copy of its options until they have ended. Such a channel sends only resolves. It is not
  * listed, and its failures notify nobody, because its service may have been deleted too: a resolve
- * that cannot be sent becomes a dead letter. The copy has credentials, and is never stored, so the
- * resolves that remain at a restart become dead letters too.
+ * that cannot be sent becomes a dead letter. The copy of an organization's pager is stored,
+ * encrypted like its secrets, so it outlives them and a restart. The credentials of coordinator.yml
+ * are never stored, so such a pager's remaining resolves become dead letters at a restart.
  */
 #ifndef QUORATE_NOTIFY_PAGERS_H
 #define QUORATE_NOTIFY_PAGERS_H
@@ -18,7 +19,7 @@ bool pager_note_options(struct channel *c);
 /* Logs a warning if C has incidents, and is about to become a TYPE that cannot resolve them. */
 void pager_warn_of_new_type(const struct channel *c, const struct channel_type *type);
 /* WRITTEN is C as its organization has written it, with the names of its secrets. */
-void pager_note_secrets(struct channel *c, json_t *written);
+void pager_note_secrets(struct channel *c, const json_t *written);
 
 /* REPORT was queued for C. If it is about the coordinator itself, it opens or ends an incident. */
 void pager_note_problem(struct channel *c, const struct content *report);
@@ -29,7 +30,12 @@ void pager_hand_over_problems(struct channel *c, struct channel *to);
 
 /* Copies the options of C, which is still configured, to c->kept. */
 void removed_pager_keep(struct channel *c);
-/* Closes C and frees that copy, if there is one. */
+/* Stores that copy, if C needs it after a restart. */
+void removed_pager_store(struct channel *c);
+/* Opens the stored pagers, after the configured channels. Blocks; -1: the store cannot be read. */
+MUST_CHECK int removed_pagers_load(struct notify *n);
+/* Closes C and frees that copy, if there is one. The second function removes the stored one too. */
+void removed_pager_close(struct channel *c);
 void removed_pager_forget(struct channel *c);
 /* Whether the removed pager C has an incident left to resolve. */
 bool removed_pager_is_needed(const struct channel *c);

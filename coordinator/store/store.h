@@ -64,7 +64,8 @@ enum store_kind {
 	STORE_ACCEPTED,    /* the value that `alert.changed` compares with; has the monitor's id */
 	STORE_MAIL_BUDGET, /* how many mails a channel has sent to subscribers lately */
 	STORE_PROOFS, /* the domains that have reached the target of a monitor; has the monitor's id */
-	STORE_OUTAGE_CLOCK, /* how long a monitor has failed; has the monitor's id */
+	STORE_OUTAGE_CLOCK,  /* how long a monitor has failed; has the monitor's id */
+	STORE_REMOVED_PAGER, /* that has incidents left to resolve, see notify/pagers.h */
 	STORE_KIND_COUNT
 };
 enum store_error { STORE_OK = 0, STORE_DEGRADED = -1, STORE_FAILED = -2 };

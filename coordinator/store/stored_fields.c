@@ -14,6 +14,7 @@ const struct stored_field *stored_fields(void)
 		{STORE_NOTIFIED, "early", SINCE_ANY},
 		{STORE_ALERT_KIND, "recovery.addresses", SINCE_ANY},
 		{STORE_MAINTENANCE, "origin", SINCE_ANY},
+		{STORE_REMOVED_PAGER, "", SINCE_ANY},
 		{0},
 	};
 	// clang-format on

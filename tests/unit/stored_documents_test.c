@@ -49,6 +49,7 @@ static const struct {
 	{STORE_INCIDENT, "health/own_problems.c", NULL},
 	{STORE_DIGEST_WINDOW, "notify/digests.c", "void digests_note_sent("},
 	{STORE_MAIL_BUDGET, "notify/mail_budget.c", "void mail_budget_spend("},
+	{STORE_REMOVED_PAGER, "notify/pagers.c", "json_t *encode_copy("},
 	{STORE_CENSUS, "registry/organizations/census.c", NULL},
 	{STORE_LINK, "registry/access/secret_urls.c", "void secret_urls_put("},
 	{STORE_FORMER_ORGANIZATION, "registry/organizations/past.c", "struct field former_fields[]"},

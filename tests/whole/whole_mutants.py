@@ -50,7 +50,7 @@ MUTANTS = {
     "new_address_repeats_nothing": ("kept", PAGERS, "recipient->address != ADDRESS_CHANGED ||", "true ||"),
     "new_name_is_another_pager": ("kept", PAGERS, "one->target = find_by_address(r, one);", "one->target = NULL;"),
     "removed_pager_resolves_nothing": ("resolved", "coordinator/notify/configure.c", "\t\tremoved_pager_keep(c);", "\t\t;"),
-    "removed_pager_uses_old_secret": ("resolved", "coordinator/notify/pagers.c", "if (!c->kept || !c->written ||", "if (true ||"),
+    "removed_pager_uses_old_secret": ("resolved", "coordinator/notify/pagers.c", "if (!c->kept || !has_replaced_secret(c))", "if (true || has_replaced_secret(c))"),
     "repeated_trigger_takes_resolve_along": ("resolved", "coordinator/notify/due.c", " || head->content->repeats_trigger", ""),
     "failed_resolve_ends_new_incident": ("kept", "coordinator/notify/pagers.c", "return head->type == EVENT_CLOSED &&", "return false &&"),
     # The last mile.

@@ -8,8 +8,8 @@
  *           through the same channel. A new key or name is followed by a trigger. After the
  *           removal of a pager, a resolve for a key that has no incident is allowed.
  *
- * The coordinator cannot reach a removed channel after a restart, or after its key was replaced.
- * Incidents that are open then may stay open.
+ * The coordinator cannot reach a removed channel after its key was replaced, or after a stop that
+ * came before its copy was stored. Incidents that are open at either may stay open.
  */
 #include "tests/whole/incidents/incidents.h"
 
