@@ -104,6 +104,22 @@ static void print_reloads(struct cli *cli, const json_t *reloads)
 			cli, value_text(one, "program", "?"), value_text(one, "name", NULL), one);
 }
 
+static void print_waiting_mails(struct cli *cli, const json_t *pages)
+{
+	for (size_t i = 0; i < json_array_size(pages); i++) {
+		const json_t *page = json_array_get(pages, i);
+		const char *until = value_text(page, "until", nullptr);
+		int64_t n = value_int(page, "mails", 0);
+		char at[TEXT_SIZE];
+
+		evidence_printf(cli, "subscribers",
+			"status page %s: %" PRId64 " %s for a sending limit%s%s",
+			value_text(page, "page", "?"), n, n == 1 ? "email waits" : "emails wait",
+			until ? ", until " : ", and some will be given up; raise subscribers_a_day",
+			until ? text_local(at, until) : "");
+	}
+}
+
 /* Prints what needs the attention of an operator. */
 static void print_troubles(struct cli *cli, const json_t *status)
 {
@@ -153,6 +169,7 @@ static void print_troubles(struct cli *cli, const json_t *status)
 	else
 		print_channels(
 			cli, value_at(status, "notifications.failing_channels"), "cannot deliver");
+	print_waiting_mails(cli, value_at(status, "waiting_mails"));
 	print_heartbeats(cli, value_at(status, "heartbeats"));
 	const json_t *zones = value_at(status, "unknown_time_zones");
 	for (size_t i = 0; i < json_array_size(zones); i++)

@@ -5,6 +5,7 @@
 
 #include "coordinator/api/reach.h"
 #include "coordinator/registry/maintenance.h"
+#include "coordinator/statuspages/mail_delays.h"
 #include "coordinator/verdicts/probes/places.h"
 #include "proto/base/mem.h"
 #include "proto/base/version.h"
@@ -35,14 +36,15 @@ static void finish(const struct customer_status *s)
 				  s->r->coordinator->alerts, caller_scope(s->r), &unreached);
 
 	reach_reply(s->r,
-		json_pack("{s:s, s:s, s:o, s:{s:I, s:I}, s:o, s:o, s:o*}", "status", "ok",
+		json_pack("{s:s, s:s, s:o, s:{s:I, s:I}, s:o, s:o, s:o*, s:o*}", "status", "ok",
 			"version", version_of_build, "monitors",
 			monitor_counts_json(&s->counts, s->total), "alerts", "open",
 			(json_int_t)open, "reach_nobody", (json_int_t)unreached, "shared_places",
 			places_list(s->r->coordinator->verdicts, s->places, caller_scope(s->r)),
 			"door_pins", door_pins_json(s->r->coordinator), "endless_maintenances",
-			maintenances_list_endless(
-				s->r->coordinator->registry, caller_scope(s->r))));
+			maintenances_list_endless(s->r->coordinator->registry, caller_scope(s->r)),
+			"waiting_mails",
+			mail_delays_list(s->r->coordinator->statuspages, caller_scope(s->r))));
 }
 
 static bool count_next(void *arg)

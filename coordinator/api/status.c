@@ -16,6 +16,7 @@
 #include "coordinator/installation/installation.h"
 #include "coordinator/notify/deadman.h"
 #include "coordinator/registry/maintenance.h"
+#include "coordinator/statuspages/mail_delays.h"
 #include "coordinator/registry/zones.h"
 #include "coordinator/signon/provider.h"
 #include "coordinator/store/store_clock.h"
@@ -259,7 +260,7 @@ static void handle_status(struct api_request *r)
 	reach_reply(r,
 		json_pack(
 			"{s:s, s:o, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
-			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o, s:o, s:o, s:o, s:o*, s:o*}",
+			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}, s:o, s:o, s:o, s:o, s:o*, s:o*, s:o*}",
 			"status", status, "single_sign_on", sign_on_json(c), "version",
 			version_of_build, "unknown_time_zones", zones_unknown(c->registry),
 			"started_at", json_time(c->started_wall_ms), "monitors",
@@ -277,7 +278,8 @@ static void handle_status(struct api_request *r)
 			"shared_places", places_list_all(c->verdicts), "installation",
 			installation_json(), "untested_probes", untested_probes_json(c),
 			"door_pins", door_pins_json(c), "reloads", reloads_list(c),
-			"endless_maintenances", maintenances_list_endless(c->registry, NULL)));
+			"endless_maintenances", maintenances_list_endless(c->registry, NULL),
+			"waiting_mails", mail_delays_list(c->statuspages, nullptr)));
 }
 
 static const struct route routes[] = {

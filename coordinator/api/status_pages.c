@@ -6,6 +6,7 @@
 #include "coordinator/api/status_pages.h"
 
 #include "coordinator/statuspages/badges.h"
+#include "coordinator/statuspages/mail_delays.h"
 #include "coordinator/statuspages/markdown.h"
 #include "coordinator/statuspages/notices.h"
 #include "coordinator/statuspages/subscribers.h"
@@ -83,6 +84,8 @@ static json_t *page_json(struct api_request *r, const void *object, bool listed)
 			json_array_get(json_object_get(out, "notices"), i));
 	json_object_set_new(out, "url", json_string(url));
 	free(url);
+	if (!listed)
+		mail_delays_describe(s, page, out);
 	return out;
 }
 
@@ -310,7 +313,7 @@ static void handle_status_address(struct api_request *r)
 }
 
 const struct object_view status_page_view = {
-	.type = &status_page_type, .to_json = page_json, .computed = {"warnings"}};
+	.type = &status_page_type, .to_json = page_json, .computed = {"warnings", "mail_delays"}};
 
 static void handle_remove(struct api_request *r)
 {

@@ -6,9 +6,13 @@
 #include "coordinator/api/people.h"
 #include "coordinator/door/client_network.h"
 #include "coordinator/statuspages/subscribers.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "quorate/minmax.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #define FORM_MAX_BYTES 2048
@@ -57,16 +61,28 @@ static void stored_cb(void *r, enum store_error error)
 		reply_not_stored(r);
 }
 
+static void set_retry_time(struct api_request *r, int64_t wall_ms)
+{
+	char seconds[24];
+
+	snprintf(seconds, sizeof(seconds), "%" PRId64,
+		max_i64(wall_ms - clock_wall_ms(), 0) / 1000 + 1);
+	api_set_header(r, "Retry-After", seconds);
+}
+
 static void reply_changed(
 	struct api_request *r, const struct status_page *page, enum subscription_state state)
 {
 	static const int refusals[SUBSCRIPTION_STATE_COUNT] = {[SUBSCRIPTION_BAD_ADDRESS] = 422,
 		[SUBSCRIPTION_LIMITED] = 429,
+		[SUBSCRIPTION_PAUSED] = 429,
 		[SUBSCRIPTION_FULL] = 409};
 
 	prepare(r, page, state);
 	if (state == SUBSCRIPTION_LIMITED)
 		api_set_header(r, "Retry-After", "120");
+	if (state == SUBSCRIPTION_PAUSED)
+		set_retry_time(r, subscription_paused_until(r->coordinator->statuspages, page));
 	if (refusals[state])
 		send_page(r, refusals[state]);
 	else

@@ -8,6 +8,7 @@
 #include "proto/base/member.h"
 #include "proto/base/rand.h"
 #include "proto/schema/wire.h"
+#include "quorate/minmax.h"
 
 #include <stdlib.h>
 #include <utlist.h>
@@ -18,11 +19,55 @@ void direct_set_resolver(struct notify *n, direct_resolve_fn fn, void *arg)
 	n->resolve_arg = arg;
 }
 
-bool direct_budget_is_low(struct notify *n, const char *channel)
+static int64_t count_in_queue(const struct delivery_queue *queue)
+{
+	int64_t n = 0;
+
+	for (const struct queued_message *m = queue && queue->direct ? queue->first : nullptr; m;
+		m = m->next)
+		n++;
+	return n;
+}
+
+static int64_t count_in_channel(const struct channel *c)
+{
+	int64_t n = 0;
+
+	for (const struct delivery_queue *queue = c->queues; queue; queue = queue->hh.next)
+		n += count_in_queue(queue);
+	return n;
+}
+
+int64_t direct_budget_low_until(struct notify *n, const char *channel)
 {
 	struct channel *c = channel_find(n, channel);
 
-	return c && mail_budget_is_low(c);
+	return c && mail_budget_is_low(c) ? mail_budget_half_free_wall_ms(c, count_in_channel(c))
+					  : 0;
+}
+
+struct direct_delay direct_delay(struct notify *n, const char *channel, int64_t more)
+{
+	struct channel *c = channel_find(n, channel);
+
+	if (!c || c->pending + more <= mail_budget_left(c))
+		return (struct direct_delay){};
+	int64_t mails = count_in_channel(c) + more;
+
+	return (struct direct_delay){.mails = max_i64(mails - mail_budget_left(c), 0),
+		.until_wall_ms = mail_budget_sent_wall_ms(c, mails)};
+}
+
+int64_t direct_count_queued(const struct notify *n, const char *channel, const struct id *to)
+{
+	const struct channel *c = channel_find(n, channel);
+	const struct delivery_queue *queue = nullptr;
+	char person[ID_TEXT_SIZE];
+
+	id_format(to, person);
+	if (c)
+		HASH_FIND_STR(c->queues, person, queue);
+	return count_in_queue(queue);
 }
 
 /* The person's id takes the place of an alert's, so the mails to one person stay in order. Returns

@@ -34,9 +34,19 @@ typedef bool (*direct_resolve_fn)(
 /* To be called before the loop runs. */
 void direct_set_resolver(struct notify *notify, direct_resolve_fn fn, void *arg);
 
-/* Whether CHANNEL has used more than half of its daily budget for direct mails. Mails beyond the
- * budget wait. */
-bool direct_budget_is_low(struct notify *notify, const char *channel);
+/* The wall time until which CHANNEL will have used more than half of its daily budget for direct
+ * mails; 0: it has not. */
+int64_t direct_budget_low_until(struct notify *notify, const char *channel);
+
+/* Mails beyond that budget wait. */
+struct direct_delay {
+	int64_t mails;
+	int64_t until_wall_ms; /* of the last one; UNSET: it will be given up before */
+};
+/* The mails of CHANNEL that wait for its budget, if it gets MORE than it has. */
+struct direct_delay direct_delay(struct notify *notify, const char *channel, int64_t more);
+/* The mails to the person TO that CHANNEL has not sent yet. */
+int64_t direct_count_queued(const struct notify *notify, const char *channel, const struct id *to);
 
 /* Commits B together with MAIL for each of the N persons TO, and then sends these mails. Takes
  * ownership of B. */

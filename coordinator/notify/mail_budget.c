@@ -10,13 +10,13 @@
 #include "proto/base/log.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
+#include "quorate/minmax.h"
+#include "quorate/monitor.h"
 
-/* Moves B to the current hour, and returns its sum. If the clock was set back, the counts keep
- * their age. */
-static int64_t spent(struct mail_budget *b)
+/* Moves B to HOUR, and returns its sum. If the clock was set back, the counts keep their age. */
+static int64_t spent_at(struct mail_budget *b, int64_t hour)
 {
-	int64_t hour = clock_wall_ms() / HOUR_MS, passed = hour > b->hour ? hour - b->hour : 0,
-		sum = 0;
+	int64_t passed = hour > b->hour ? hour - b->hour : 0, sum = 0;
 
 	for (int64_t i = BUDGET_HOURS - 1; i >= 0; i--) {
 		b->sent[i] = i >= passed ? b->sent[i - passed] : 0;
@@ -24,6 +24,11 @@ static int64_t spent(struct mail_budget *b)
 	}
 	b->hour = hour;
 	return sum;
+}
+
+static int64_t spent(struct mail_budget *b)
+{
+	return spent_at(b, clock_wall_ms() / HOUR_MS);
 }
 
 static int64_t limit_of(const struct channel *c)
@@ -41,6 +46,45 @@ bool mail_budget_admits(struct channel *c)
 			log_quote(BUDGET_EXHAUSTED));
 	c->budget.exhausted = left <= 0;
 	return left > c->direct_sending;
+}
+
+int64_t mail_budget_left(struct channel *c)
+{
+	return max_i64(limit_of(c) - spent(&c->budget), 0);
+}
+
+/* The first hour in which MAILS have been sent, or given up (*LOST), and at most MOST are spent. */
+static int64_t play_hours(const struct channel *c, int64_t mails, int64_t most, bool *lost)
+{
+	const int64_t first = clock_wall_ms() / HOUR_MS;
+	struct mail_budget b = c->budget;
+
+	for (int64_t hour = first;; hour++) {
+		if (mails > 0 && (hour - first) * HOUR_MS > c->notify->times->give_up_ms) {
+			*lost = true;
+			mails = 0;
+		}
+		int64_t sum = spent_at(&b, hour),
+			sent = min_i64(mails, max_i64(limit_of(c) - sum, 0));
+
+		b.sent[0] += sent;
+		mails -= sent;
+		if (mails == 0 && sum + sent <= most)
+			return hour;
+	}
+}
+
+int64_t mail_budget_sent_wall_ms(const struct channel *c, int64_t mails)
+{
+	bool lost = false;
+	int64_t hour = play_hours(c, mails, INT64_MAX, &lost);
+
+	return lost ? UNSET : hour * HOUR_MS;
+}
+
+int64_t mail_budget_half_free_wall_ms(const struct channel *c, int64_t mails)
+{
+	return play_hours(c, mails, limit_of(c) / 2, &(bool){}) * HOUR_MS;
 }
 
 bool mail_budget_is_low(struct channel *c)

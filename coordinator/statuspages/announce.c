@@ -189,6 +189,13 @@ static bool is_due(struct mailing *m)
 				   MAIL_INTERVAL_MS);
 }
 
+int64_t announce_held_until(const struct mailing *m)
+{
+	int64_t until_wall_ms = m->mail_debt_wall_ms - (MAIL_BURST - 1) * MAIL_INTERVAL_MS;
+
+	return until_wall_ms > clock_wall_ms() ? until_wall_ms : 0;
+}
+
 /* A bit for each component. */
 struct outages {
 	uint32_t lasting; /* its outage is long enough, alone or with those before it */

@@ -78,6 +78,8 @@ void subscriber_remove(struct statuspages *s, struct subscriber *one, struct sto
 
 /* ---- announce.c */
 void announce_start(struct statuspages *s);
+/* The wall time before which M sends no news, because it has just sent many; 0: it may. */
+int64_t announce_held_until(const struct mailing *m);
 /* Commits B, which it takes, with the mail that asks ONE to confirm. */
 void announce_confirmation(
 	struct statuspages *s, const struct subscriber *one, struct store_batch *b);

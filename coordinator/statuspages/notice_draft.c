@@ -5,6 +5,7 @@
 
 #include "coordinator/coordinator.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/statuspages/mail_delays.h"
 #include "coordinator/statuspages/markup.h"
 #include "coordinator/statuspages/notice_words.h"
 #include "coordinator/verdicts/verdicts.h"
@@ -103,6 +104,7 @@ json_t *statuspages_draft(struct statuspages *s, const struct status_page *page,
 		return NULL;
 	view_begin(s, page, &v);
 	json_t *out = draft_json(&v, &names, kind);
+	mail_delays_describe(s, page, out);
 	view_clear(&v);
 	strings_clear(&names);
 	return out;

@@ -61,13 +61,14 @@ static const struct subscriber *find_obstacle(const struct mailings *all, const 
 	return NULL;
 }
 
-static bool budget_is_low(struct statuspages *s, const struct status_page *page)
+/* Anybody can use the form, so it must leave a part of the budget to the news. */
+int64_t subscription_paused_until(struct statuspages *s, const struct status_page *page)
 {
 	char *channel = mailing_channel(page);
-	bool low = direct_budget_is_low(s->coordinator->notify, channel);
+	int64_t until_wall_ms = direct_budget_low_until(s->coordinator->notify, channel);
 
 	free(channel);
-	return low;
+	return until_wall_ms;
 }
 
 enum subscription_state subscription_request(struct statuspages *s, const struct status_page *page,
@@ -81,10 +82,10 @@ enum subscription_state subscription_request(struct statuspages *s, const struct
 		return SUBSCRIPTION_BAD_ADDRESS;
 	if (m->n_confirmed >= SUBSCRIBERS_MAX)
 		return SUBSCRIPTION_FULL;
-	/* Anybody can use the form, so it must leave a part of the budget to the news. */
-	if (budget_is_low(s, page) ||
-		!leaky_bucket_admit(debt_of(s->mailings->client, FORM_CLIENTS_MAX, network), now_ms,
-			CLIENT_BURST, CLIENT_INTERVAL_MS) ||
+	if (subscription_paused_until(s, page))
+		return SUBSCRIPTION_PAUSED;
+	if (!leaky_bucket_admit(debt_of(s->mailings->client, FORM_CLIENTS_MAX, network), now_ms,
+		    CLIENT_BURST, CLIENT_INTERVAL_MS) ||
 		!leaky_bucket_admit(&m->form_debt_at_ms, now_ms, PAGE_BURST, PAGE_INTERVAL_MS))
 		return SUBSCRIPTION_LIMITED;
 
@@ -129,7 +130,7 @@ enum subscription_state subscription_confirm(struct statuspages *s, const char *
 	struct subscriber *one = find_token(s, token), *other, *next;
 
 	if (!one || one->confirmed)
-		return one ? SUBSCRIPTION_ACTIVE : SUBSCRIPTION_NONE;
+		return one ? SUBSCRIPTION_CONFIRMED : SUBSCRIPTION_NONE;
 	struct mailing *m = one->mailing;
 	if (m->n_confirmed >= SUBSCRIBERS_MAX)
 		return SUBSCRIPTION_FULL;
@@ -146,7 +147,7 @@ enum subscription_state subscription_confirm(struct statuspages *s, const char *
 		mailing_store(m, b);
 	}
 	announce_series(s, one, b);
-	return SUBSCRIPTION_ACTIVE;
+	return SUBSCRIPTION_CONFIRMED;
 }
 
 static void remove_one(struct statuspages *s, struct subscriber *one)

@@ -19,8 +19,10 @@ enum subscription_state {
 	SUBSCRIPTION_REQUESTED, /* whether or not a mail was sent */
 	SUBSCRIPTION_BAD_ADDRESS,
 	SUBSCRIPTION_LIMITED,
+	SUBSCRIPTION_PAUSED, /* see subscription_paused_until() */
 	SUBSCRIPTION_FULL,
 	SUBSCRIPTION_PENDING,
+	SUBSCRIPTION_CONFIRMED, /* just now */
 	SUBSCRIPTION_ACTIVE,
 	SUBSCRIPTION_NONE,
 	SUBSCRIPTION_STATE_COUNT
@@ -29,6 +31,8 @@ enum subscription_state {
 /* PAGE has an email channel. NETWORK identifies the client, see client_network(). */
 enum subscription_state subscription_request(struct statuspages *s, const struct status_page *page,
 	const char *address, const struct in6_addr *network);
+/* The wall time until which that PAGE accepts no requests; 0: it accepts them. */
+int64_t subscription_paused_until(struct statuspages *s, const struct status_page *page);
 /* These three take the secret of a link in a mail. The first sets *PAGE, to NULL with
  * SUBSCRIPTION_NONE. */
 enum subscription_state subscription_find(

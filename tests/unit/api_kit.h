@@ -467,9 +467,15 @@ static char key_text[ROLE_ADMIN + 1]
 static char key_header[ROLE_ADMIN + 1][KEY_TEXT_SIZE + 32];
 static int pending;
 
-bool direct_budget_is_low(struct notify *n UNUSED, const char *channel UNUSED)
+int64_t direct_budget_low_until(struct notify *n UNUSED, const char *channel UNUSED)
 {
-	return false;
+	return 0;
+}
+
+struct direct_delay direct_delay(
+	struct notify *n UNUSED, const char *channel UNUSED, int64_t more UNUSED)
+{
+	return (struct direct_delay){};
 }
 
 void direct_submit(struct notify *n UNUSED, struct store_batch *b, const char *channel UNUSED,

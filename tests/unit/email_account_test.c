@@ -3,6 +3,7 @@
 #include "tests/unit/channel_kit.h"
 #include "tests/unit/smtp_kit.h"
 #include "tests/unit/virtual_time.h"
+#include "quorate/monitor.h"
 
 #define TOKEN                                                                                      \
 	"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{\"access_token\":\"a\",\"expires_in\":3599}"
@@ -66,11 +67,17 @@ static void subscribers_wait_for_their_budget_and_alerts_do_not(void **state)
 	static const struct outbox_times times = {&quick, &quick, 3 * DAY_MS, DAY_MS, DAY_MS};
 	struct stage *s = *state;
 	use_email(s, mem_strdup("\"tls\":\"none\",\"subscribers_a_day\":2"));
-	assert_false(direct_budget_is_low(s->notify, "chat"));
+	notify_set_times(s->notify, &times);
+	assert_int_equal(direct_budget_low_until(s->notify, "chat"), 0);
+	/* A mail counts for 25 hours, so the fifth is sent after twice that. */
+	const int64_t last_wall_ms = (clock_wall_ms() / HOUR_MS + 50) * HOUR_MS;
 	announce(s, 5);
 	test_advance(s->f->loop, 2 * BUDGET_RECHECK_MS);
 	assert_string_equal(server.got, "s s ");
-	assert_true(direct_budget_is_low(s->notify, "chat"));
+	assert_int_equal(direct_budget_low_until(s->notify, "chat"), last_wall_ms);
+	assert_int_equal(direct_delay(s->notify, "chat", 0).mails, 3);
+	assert_int_equal(direct_delay(s->notify, "chat", 1).until_wall_ms, last_wall_ms);
+	assert_int_equal(direct_delay(s->notify, "chat", 2).until_wall_ms, UNSET);
 	send_one(s, 1, 1);
 	test_advance(s->f->loop, SECOND_MS);
 	assert_string_equal(server.got, "s s o ");

@@ -80,7 +80,7 @@ static void add_page_with_subscriber(void)
 	loop_run(k.c.loop);
 	subscriber_add(
 		s, mailing_get(s, &statuspages_at(s, "acme")->id), "a@example.com", "a", NULL);
-	assert_int_equal(subscription_confirm(s, "a"), SUBSCRIPTION_ACTIVE);
+	assert_int_equal(subscription_confirm(s, "a"), SUBSCRIPTION_CONFIRMED);
 }
 
 static void fail_sample(const struct monitor *m)

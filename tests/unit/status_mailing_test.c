@@ -246,7 +246,7 @@ static void subscribers_are_bounded_and_requests_expire(void **state UNUSED)
 		snprintf(address, sizeof(address), "%d@example.com", i);
 		struct subscriber *one = subscriber_add(s, m, address, token, NULL);
 		assert_int_equal(subscription_confirm(s, token),
-			i < SUBSCRIBERS_MAX ? SUBSCRIPTION_ACTIVE : SUBSCRIPTION_FULL);
+			i < SUBSCRIBERS_MAX ? SUBSCRIPTION_CONFIRMED : SUBSCRIPTION_FULL);
 		one->created_wall_ms -= DAY_MS;
 	}
 	assert_int_equal(subscription_request(s, page, "anna@example.com", &in6addr_loopback),

@@ -219,6 +219,7 @@ OBJECT(status) = {
 	{"outbox?", "outbox", NULL},
 	{"heartbeats?", "[heartbeat]", NULL},
 	{"untested_probes?", "[{text}]", "The name and version of each probe that is older than the previous release."},
+	{"waiting_mails?", "[mail_delay]", "The status pages whose emails to subscribers wait for a limit. Absent if there is none."},
 	{"endless_maintenances?", "[id]", "Up to 20 recurring maintenances whose windows leave no gap. Absent if there is none."},
 	{"missing_targets?", "{integer}", "By source of discovery: the monitors whose targets have left with too many others, and that still alert. Absent if there is none."},
 	{"unknown_time_zones?", "[text]", "Up to 20 stored objects whose time zone this machine does not have."},

@@ -23,10 +23,21 @@ OBJECT(public_text) = {{"at", "time", NULL}, {"text", "text", NULL}, {"stage?", 
 OBJECT(public_notice) = {{"title", "text", NULL}, {"ended_at", "time|null", "null: it is not resolved."}, {"texts", "[public_text]", NULL},
 	{"url", "text", "Its permanent URL."}, {"stage", "status_stage|null", NULL}, {"components", "[text]", "The affected ones."}, END};
 OBJECT(open_notice) = {{"id", "id", NULL}, {"title", "text", NULL}, {"stage", "status_stage|null", NULL}, {"components", "[text]", NULL}, END};
+OBJECT(mail_delay) = {
+	{"page?", "text", "The name of the status page; only in a list of several."},
+	{"mails", "integer", NULL},
+	{"until", "time|null", "When the last one can be sent; null: some will be given up before."},
+	END};
+OBJECT(mail_delays) = {
+	{"waiting?", "mail_delay", "The emails that wait for the limit of the page or of its channel."},
+	{"next?", "mail_delay", "The emails of the next announcement that would wait."},
+	{"without_access?", "integer", "The subscribers who get no email, because the page has become private."},
+	END};
 OBJECT(notice_draft) = {
 	{"page", "text", "The name of the status page."},
 	{"page_title", "text", NULL},
 	{"mailed", "boolean", "Whether the page offers email subscriptions."},
+	{"mail_delays?", "mail_delays", "Absent if all subscribers get emails at once."},
 	{"title", "text", NULL},
 	{"text", "text", NULL},
 	{"stage", "status_stage", NULL},
@@ -55,7 +66,7 @@ OBJECT(status_files) = {
 	{"page.css", "text", "Its style sheet, with the logos."}, {"page.js", "text", NULL}, {"icon.svg", "text", NULL}, END};
 
 const struct object openapi_objects_status_pages[] = {
-	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(open_notice), PART(public_maintenance),
+	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(open_notice), PART(mail_delay), PART(mail_delays), PART(public_maintenance),
 	{"public_status", public_status, "The content of a status page, in machine-readable form."},
 	{"badge", badge, "An image for other sites."},
 	{"status_preview", status_preview, "A status page that is not stored."},

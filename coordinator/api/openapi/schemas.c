@@ -129,7 +129,10 @@ static const struct openapi_member organization_more[] = {
 	{"worst?", "worst|null", "The worst state of its monitors."},
 	{NULL, NULL, NULL}};
 
-static const struct openapi_member status_page_more[] = {AFTER_A_CHANGE, {NULL, NULL, NULL}};
+static const struct openapi_member status_page_more[] = {
+	{"mail_delays?", "mail_delays", "Absent in a list, and if all subscribers get emails at once."},
+	AFTER_A_CHANGE,
+	{NULL, NULL, NULL}};
 
 static const struct openapi_member receivers_more[] = {
 	{"sources?", "{text}", "With ?sources=true: the source with which each item was last applied, by LIST/NAME."},

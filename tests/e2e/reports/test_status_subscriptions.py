@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Subscriptions to status pages by email, through a real Postfix."""
 import base64
+import datetime
 import json
 import re
 import threading
@@ -11,9 +12,10 @@ from typing import Any
 from urllib.parse import urlparse
 
 from kit.api import V1
-from kit.browser import Browser, confirm
+from kit.browser import Browser, confirm, fill, press
+from kit.clocks import noon_of
 from kit.commands import said
-from kit.dashboard import log_in
+from kit.dashboard import log_in, look
 from kit.mail import MailServer, channel, mails_to, post, subscribe, text
 from kit.showcase import Server, Smtp
 from kit.status_pages import GIF, cli, page, set_up, visit
@@ -26,6 +28,30 @@ SHOP = ("--component", "Shop=service:shop", "--email-channel", "mail-starttls")
 
 def subscribers(c: Coordinator, name: str = "acme") -> list[str]:
     return [s["address"] for s in c.api.must("GET", f"{V1}/status-pages/{name}/subscribers")["items"]]
+
+
+def start_with_sender(lab: Lab, subscribers_a_day: int) -> tuple[Coordinator, dict[str, Any], list[Any]]:
+    """A coordinator at noon of 15 January 2027, a sender for it, and the list of the mails that its server gets."""
+    mails: list[Any] = []
+    smtp: Any = Server(("127.0.0.1", 0), Smtp)
+    smtp.showcase = SimpleNamespace(mails=mails)
+    threading.Thread(target=smtp.serve_forever, daemon=True).start()
+    lab.closers.append(smtp.shutdown)
+    port = smtp.server_address[1]
+    c = lab.coordinator(prefix=noon_of(lab, datetime.date(2027, 1, 15)).prefix, receivers={"allow": ["127.0.0.0/8"], "ports": [port]}).start()
+    return c, {"name": "email", "server": f"127.0.0.1:{port}", "tls": "none", "from": "status@example.test", "subscribers_a_day": subscribers_a_day}, mails
+
+
+def subscribe_three(c: Coordinator, sender: dict[str, Any], mails: list[Any]) -> None:
+    c.api.must("PUT", f"{V1}/receivers/default", {"senders": [sender]})
+    c.api.must("PUT", f"{V1}/status-pages/a", {"components": [{"name": "Shop", "services": ["shop"]}], "email_channel": "sender:email", "time_zone": "UTC"})
+    for n, name in enumerate(("anna", "bert", "carl"), 1):
+        post(c, "/s/a/subscribe", email=f"{name}@example.test")
+        wait_for(lambda n=n: len(mails) == n and c.status()["outbox"]["pending"] == 0, "the confirmation")
+        link = check(re.search(r"/subscription/\w+", text(mails[-1])), "a link in the mail")[0]
+        for tap in ("first", "second"):
+            shown = post(c, f"{link}/confirm").body
+            check(b"You are subscribed" in shown and b"<button" not in shown, f"no button is under the finger after the {tap} tap")
 
 
 @needs("netns", "root", "servers", "slow", seconds=60)
@@ -126,14 +152,8 @@ def test_status_subscription_limits(lab: Lab) -> None:
 @needs("netns", seconds=10)
 def test_status_subscription_sender(lab: Lab) -> None:
     """Pages share their own organization's mail server and its daily limit, which stops no alert. The emails have the page's brand."""
-    mails: list[Any] = []
-    smtp: Any = Server(("127.0.0.1", 0), Smtp)
-    smtp.showcase = SimpleNamespace(mails=mails)
-    threading.Thread(target=smtp.serve_forever, daemon=True).start()
-    lab.closers.append(smtp.shutdown)
-    c = lab.coordinator(receivers={"allow": ["127.0.0.0/8"], "ports": [smtp.server_address[1]]}).start()
+    c, sender, mails = start_with_sender(lab, 1)
     receivers = f"{V1}/receivers/default"
-    sender = {"name": "email", "server": f"127.0.0.1:{smtp.server_address[1]}", "tls": "none", "from": "status@example.test", "subscribers_a_day": 1}
     c.api.must("PUT", receivers, {"senders": [sender], "people": [{"name": "ken", "email": "ken@example.test"}]})
     c.api.must("POST", f"{V1}/organizations", {"name": "acme"})
     body = {"components": [{"name": "Shop", "services": ["shop"]}], "email_channel": "sender:email", "color": "#0b5fff",
@@ -153,6 +173,50 @@ def test_status_subscription_sender(lab: Lab) -> None:
     c.api.must("POST", f"{V1}/channels/default%2Fken.email/test")
     wait_for(lambda: [m["To"] for m in mails] == ["anna@example.test", "ken@example.test"], "the email to a person")
     check("sender:" not in str(c.api.must("GET", f"{V1}/channels")), "the sender is not listed as a channel")
+
+
+@needs("browser", seconds=15)
+def test_status_mails_wait(lab: Lab) -> None:
+    """The form, the dashboard and the status say who has to wait for the daily limit, and until when. A private page says who gets nothing."""
+    c, sender, mails = start_with_sender(lab, 4)
+    subscribe_three(c, sender, mails)
+    refused = post(c, "/s/a/subscribe", email="dora@example.test")
+    check(b"Try again after 16 January 2027 at 13:00 UTC" in refused.body and b'/s/a/feed.atom">' in refused.body, f"the form: {refused.body!r}")
+    check(refused.status == 429 and 24 * 3600 < int(refused.headers["retry-after"]) <= 25 * 3600 + 1, "Retry-After")
+
+    browser = Browser(lab)
+    browser.debug("Emulation.setTimezoneOverride", timezoneId="UTC")
+    log_in(lab, c, browser)
+    visit_page(browser, "/settings/status-pages?page=a")
+    press(browser, "Report an incident")
+    browser.wait_text("dialog", "will delay this email for 2 subscribers. The wait ends at 16 Jan 2027, 13:00")
+    check("get this by email" not in browser.text("dialog"), "the dialog promises nothing")
+    fill(browser, "Title", "Orders fail")
+    fill(browser, "Message", "We are on it.")
+    look(browser, "mails-would-wait")
+    press(browser, "Publish", "dialog")
+    browser.wait_text("main", "2 emails wait for a sending limit. The wait ends at 16 Jan 2027, 13:00", 60)
+    equal(c.status()["waiting_mails"], [{"page": "a", "mails": 2, "until": "2027-01-16T13:00:00.000Z"}], "the status")
+    check("status page a: 2 emails wait for a sending limit, until 2027-01-16" in " ".join(lab.cli(c, "status").stdout.split()), "quorate status")
+    c.api.must("POST", f"{V1}/organizations", {"name": "acme"})
+    key = lab.secret(c.api.must("POST", f"{V1}/keys", {"name": "customer", "role": "viewer", "organization": "acme"})["secret"])
+    check("waiting_mails" not in c.api.call("GET", f"{V1}/status", key=key).json, "another organization learns nothing")
+    cli(lab, c, "set", "a", "--private")
+    browser.wait_text("main", "3 subscribers get no email while the page is private.")
+    look(browser, "mails-wait")
+
+
+@needs("slow", seconds=60)
+def test_status_mails_wait_for_page(lab: Lab) -> None:
+    """News that follows a burst of six emails is reported as waiting."""
+    c, sender, mails = start_with_sender(lab, 250)
+    subscribe_three(c, sender, mails)
+    for n in range(1, 7):
+        check("mail_delays" not in c.api.must("POST", f"{V1}/status-pages/a/notices", {"title": "Orders fail", "text": f"Update {n}"}), "no delay yet")
+        wait_for(lambda n=n: len(mails) == 3 + 3 * n, f"update {n}", 60)
+    delay = c.api.must("POST", f"{V1}/status-pages/a/notices", {"title": "Orders fail", "text": "Update 7"})["mail_delays"]["next"]
+    check(delay["mails"] == 3 and delay["until"].startswith("2027-01-15T12:1"), f"the delay: {delay}")
+    equal(wait_for(lambda: c.status().get("waiting_mails"), "the waiting mails", 60), [{"page": "a", **delay}], "the status")
 
 
 @needs("netns", "root", "servers", "browser", seconds=20)

@@ -15,6 +15,7 @@ import { Field } from '../ui/field.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { toast } from '../ui/messages.js';
 import { IncidentFields } from './incidents/fields.jsx';
+import { MailDelays } from './mail_delays.jsx';
 /** @import { Api } from '../types' */
 /** @import { Stage } from './incidents/fields.jsx' */
 
@@ -70,7 +71,8 @@ function PageEntry({ entry, write, alone, above, errorAt }) {
       ) : (
         <p class="quiet">{t('incident_appears_on', { name })}</p>
       )}
-      {own && proposal.mailed && <p class="quiet">{t('incident_mailed')}</p>}
+      {own && proposal.mailed && !proposal.mail_delays && <p class="quiet">{t('incident_mailed')}</p>}
+      {own && <MailDelays delays={proposal.mail_delays} isPublishing />}
       {own && above && (
         <p>
           <Button icon={Copy} onClick={() => copy(above)}>

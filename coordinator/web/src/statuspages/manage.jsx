@@ -15,6 +15,7 @@ import { Loading } from '../ui/loading.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { Incidents } from './incidents/list.jsx';
+import { MailDelays } from './mail_delays.jsx';
 /** @import { Page, Subscriber } from './types' */
 
 /** @param {{ id: string, page: Page }} props */
@@ -66,6 +67,7 @@ export function Manage({ name }) {
       {!page && !error && <Loading />}
       {page && (
         <div class="stack">
+          <MailDelays delays={page.mail_delays} />
           <Incidents {...{ page, show }} />
           {may('editor') && <Subscribers {...{ id, page }} />}
         </div>

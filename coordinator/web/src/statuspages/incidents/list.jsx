@@ -12,6 +12,7 @@ import { Empty } from '../../ui/empty.jsx';
 import { Menu } from '../../ui/menu.jsx';
 import { confirm } from '../../ui/messages.js';
 import { Panel } from '../../ui/panel.jsx';
+import { MailDelays } from '../mail_delays.jsx';
 import { IncidentFields, StageBadge, stageName, stageTone } from './fields.jsx';
 import { IncidentText } from './text.jsx';
 /** @import { Entered } from './fields.jsx' */
@@ -54,7 +55,7 @@ function TaskDialog({ page, show, task, onClose }) {
       onClose();
     },
   });
-  const about = edit !== undefined ? t('incident_edit_quiet') : page.email_channel && t('incident_mailed');
+  const about = edit !== undefined ? t('incident_edit_quiet') : page.email_channel && !page.mail_delays && t('incident_mailed');
   return (
     <Dialog title={t(title)} wide onClose={onClose}>
       <div class="incident-form">
@@ -64,6 +65,7 @@ function TaskDialog({ page, show, task, onClose }) {
             {about}
           </p>
         )}
+        {edit === undefined && <MailDelays delays={page.mail_delays} isPublishing />}
         <EditorFrame draft={draft} button={t(edit === undefined ? 'incident_publish' : 'save')} back={onClose}>
           <IncidentFields
             value={draft.value}
