@@ -2,6 +2,7 @@
 #include "coordinator/api/objects.h"
 
 #include "coordinator/api/warnings/review.h"
+#include "coordinator/registry/by_provider.h"
 #include "coordinator/registry/receivers/customer_guard.h"
 #include "coordinator/registry/names/empty_selectors.h"
 #include "coordinator/statuspages/statuspages.h"
@@ -286,9 +287,13 @@ void object_delete(struct api_request *r)
 	if (!id)
 		return;
 	if (!object_is_owned(type, id, caller_scope(r)) ||
-		registry_is_leaving(registry, type->kind, id))
+		registry_is_leaving(registry, type->kind, id)) {
 		reply_not_found(r, type->noun);
-	else if (object_check_if_match(r, type, id) &&
-		 registry_remove(registry, type, id, &problems, reply_removed, r) == -1)
+		return;
+	}
+	by_provider_check(registry, type, caller_scope(r), id, nullptr, &problems);
+	if (problems.total ||
+		(object_check_if_match(r, type, id) &&
+			registry_remove(registry, type, id, &problems, reply_removed, r) == -1))
 		reply_invalid(r, &problems);
 }

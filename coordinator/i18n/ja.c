@@ -1080,6 +1080,8 @@ const struct translation catalog_ja[] = {
 		"モニター '%1$.64s' はありません%2$.0s%3$.0s%4$.0s%5$s"},
 
 	/* ---- sealed months */
+	{"%s '%.80s' was created by your provider, so only the provider can change or remove it",
+		"%s '%.80s' はサービス提供者が作成したため、変更や削除ができるのは提供者だけです"},
 	{"'%s'; accepted: a month such as 2026-12", "'%s' は指定できません。2026-12 の形式で月を指定してください"},
 	{"%s can be sealed from %s on, an hour after its end", "%s を確定できるのは、月末の 1 時間後（%s）以降です"},
 	{"the sealed figures of %s include this exclusion; 'quorate report unseal %s --org %s' removes the seal",

@@ -53,10 +53,11 @@ struct object_type {
 	const struct schema *schema;
 	size_t size_bytes;
 
-	size_t owner;   /* char *: its organization; NULL: it belongs to the operator */
-	size_t name;    /* char *: unique; without one, only the id identifies an object */
-	size_t title;   /* char *: what messages and the audit log call it; default: the name */
-	size_t created; /* int64_t: set when it is created, and kept when it is replaced */
+	size_t owner;       /* char *: its organization; NULL: it belongs to the operator */
+	size_t name;        /* char *: unique; without one, only the id identifies an object */
+	size_t title;       /* char *: what messages and the audit log call it; default: the name */
+	size_t created;     /* int64_t: set when it is created, and kept when it is replaced */
+	size_t by_provider; /* bool: see by_provider.h; personal[0] is the author then */
 	bool name_per_owner; /* the name is unique within an organization only */
 	bool sorted;         /* listed by name; otherwise in the order of creation */
 	bool shared;         /* one without an owner is visible to all organizations */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Stages, validates and commits changes of objects. The rules here hold for every kind. */
+#include "coordinator/registry/by_provider.h"
 #include "coordinator/registry/files/leftovers.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/mutes.h"
@@ -227,6 +228,8 @@ static void validate(
 	if (type->derive)
 		type->derive(d->object);
 	check_owner(type, d, p);
+	by_provider_stamp(type, d); /* the type's check may have filled in the owner */
+	by_provider_check(d->registry, type, d->scope, d->old, d->object, p);
 	if (!p->total && t->actor.check)
 		t->actor.check(t->actor.arg, type, d, p);
 }
@@ -286,6 +289,7 @@ const struct staged *transaction_remove(struct transaction *t, const struct obje
 		return NULL;
 	}
 	check_no_concurrent_change(t, type, e->object, p);
+	by_provider_check(t->registry, type, t->scope, e->object, nullptr, p);
 	if (p->total > before)
 		return NULL;
 	return stage(t, type, PLAN_REMOVE, e->object, object_copy(type, e->object));

@@ -15,6 +15,8 @@ const struct stored_field *stored_fields(void)
 		{STORE_ALERT_KIND, "recovery.addresses", SINCE_ANY},
 		{STORE_MAINTENANCE, "origin", SINCE_ANY},
 		{STORE_REMOVED_PAGER, "", SINCE_ANY},
+		{STORE_SEAL, "by_provider", SINCE_ANY},
+		{STORE_EXCLUSION, "by_provider", SINCE_ANY},
 		{0},
 	};
 	// clang-format on

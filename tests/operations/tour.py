@@ -3,7 +3,7 @@
 import random
 from collections.abc import Iterator
 
-from .routes import ROUTES
+from .routes import CUSTOMER, ROUTES
 from .sequences import Step, draw_step, draw_steps
 from .stage import Stage
 
@@ -44,5 +44,6 @@ def tour(stage: Stage, seed: int) -> Iterator[Step]:
             if r.random() < 0.2:
                 yield next(others)
             if round > 1 and neighbors(name):
-                yield draw_step(r, r.choice(neighbors(name)), "operator")._replace(organization=step.organization)
+                author = CUSTOMER if actor == CUSTOMER and round % 2 else "operator"  # a customer cannot remove its provider's seals
+                yield draw_step(r, r.choice(neighbors(name)), author)._replace(organization=step.organization)
             yield step._replace(pause_ms=step.pause_ms // 4)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/reporting/exclusions.h"
 
+#include "coordinator/registry/by_provider.h"
 #include "coordinator/registry/reporting/seals.h"
 
 #define REASON_MAX       500
@@ -21,6 +22,7 @@ static const struct field fields[] = {
 	{.name = "status_pages", .type = FIELD_BOOL, .offset = OF(status_pages), .flags = FIELD_SPARSE, .fallback = "false",
 		.doc = "The downtime in this period is also removed from the history on status pages."},
 	BY_FIELD(OF(by), "The name of the API key that created it."),
+	BY_PROVIDER_FIELD(OF(by_provider)),
 	CREATED_AT_FIELD(OF(created_wall_ms), "When it was created."),
 	SOURCE_FIELD(OF(source)),
 };
@@ -65,6 +67,7 @@ const struct object_type exclusion_type = {
 	.owner = OF(about.organization),
 	.title = OF(reason),
 	.created = OF(created_wall_ms),
+	.by_provider = OF(by_provider),
 	.personal = {{OF(by), PERSONAL_AUTHOR, "excluded from reports"}},
 	.most = 10000,
 	.quota = "exclusions",

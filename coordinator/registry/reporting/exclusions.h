@@ -16,6 +16,7 @@ struct excluded_period {
 	int64_t for_ms;    /* as written instead of `to`; not stored */
 	bool status_pages; /* they omit its downtime too */
 	char *reason, *by;
+	bool by_provider;
 	int64_t created_wall_ms;
 	char *source; /* see SOURCE_FIELD() */
 };

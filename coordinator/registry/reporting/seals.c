@@ -2,6 +2,7 @@
 #include "coordinator/registry/reporting/seals.h"
 
 #include "coordinator/calendar/period.h"
+#include "coordinator/registry/by_provider.h"
 #include "coordinator/registry/organizations/last_settings.h"
 #include "coordinator/registry/organizations/past.h"
 #include "proto/base/clock.h"
@@ -37,7 +38,7 @@ static const struct field fields[] = {
 	{.name = "month", .type = FIELD_STRING, .offset = OF(month), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
 	 .doc = "Such as 2026-11. It must have ended at least an hour ago."},
 	{.name = "note", .type = FIELD_STRING, .offset = OF(note), .min = 1, .max = NOTE_MAX,
-	 .doc = "For example, to whom the report was sent."},
+	 .doc = "For example, to whom the report was sent. All users of the organization can read it."},
 	{.name = "time_zone", .type = FIELD_STRING, .offset = OF(time_zone), .flags = FIELD_READONLY,
 	 .doc = "That of the organization when the month was sealed."},
 	{.name = "from", .type = FIELD_TIME, .offset = OF(from_wall_ms), .flags = FIELD_READONLY, .doc = "The start of the month."},
@@ -51,6 +52,7 @@ static const struct field fields[] = {
 	{.name = "objectives", .type = FIELD_LIST, .offset = OF(objectives), .sub = &sealed_objective_schema, .flags = FIELD_WIRE, .max = INT32_MAX,
 	 .doc = "The objectives of the organization when the month was sealed."},
 	BY_FIELD(OF(by), "The name of the API key that sealed it."),
+	BY_PROVIDER_FIELD(OF(by_provider)),
 	CREATED_AT_FIELD(OF(created_wall_ms), "When it was sealed."),
 };
 const struct schema sealed_month_schema = {.name = "seal",
@@ -187,6 +189,7 @@ const struct object_type seal_type = {
 	.name_per_owner = true,
 	.sorted = true,
 	.created = OF(created_wall_ms),
+	.by_provider = OF(by_provider),
 	.personal = {{OF(by), PERSONAL_AUTHOR, "sealed the month"}},
 	.decode = decode,
 	.check = check,

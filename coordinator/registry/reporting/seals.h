@@ -23,6 +23,7 @@ struct sealed_month {
 	bool has_objectives;
 	struct list objectives; /* of struct objective, with name, criteria and target */
 	char *by;
+	bool by_provider;
 	int64_t created_wall_ms;
 };
 extern const struct schema sealed_month_schema;

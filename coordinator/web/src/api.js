@@ -129,5 +129,8 @@ const ROLES = ['viewer', 'responder', 'editor', 'admin', 'operator'];
 /** Whether the viewer may do what needs ROLE. @param {Role} role */
 export const may = (role) => ROLES.indexOf(session.value?.role ?? 'viewer') >= ROLES.indexOf(role);
 
+/** Whether the viewer's key is one of the provider, and not of a customer. */
+export const isProvider = () => session.value?.organizations?.includes('default') ?? true;
+
 /** The name of the key that the coordinator creates. The command line on its host uses it, and so the link of `quorate setup` does. */
 export const FIRST_KEY = 'first admin';

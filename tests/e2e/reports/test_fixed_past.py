@@ -8,7 +8,7 @@ from kit.api import V1
 from kit.clocks import noon_of
 from kit.old_state import OldState
 from kit.postgresql import Postgresql
-from kit.released import NOW
+from kit.released import NOW, Released
 from lab import Lab, check, equal, wait_for
 from needs import needs
 
@@ -233,6 +233,42 @@ def seals(site: Site) -> None:
 def test_sealed_month(lab):
     """Sealed figures stay, a later exclusion is a dated correction, and a seal is part of its organization's history."""
     seals(Site(lab, False))
+
+
+@needs("released", seconds=5)
+def test_provider_keeps_its_seals(lab):
+    """A customer removes its own seals and exclusions, but neither removes nor changes the provider's, also those of the previous release."""
+    c = Released().run(lab.coordinator(prefix=noon_of(lab, datetime.date(2027, 1, 15)).prefix)).start()
+    c.api.must("POST", f"{V1}/organizations", {"name": "acme"})
+
+    def new_key(name: str, **scope: str) -> dict[str, Any]:
+        return c.api.must("POST", f"{V1}/keys", {"name": name, "role": "admin", **scope})
+
+    def exclusion(month: str) -> dict[str, str]:
+        return {"organization": "acme", "from": f"{month}-02T00:00:00Z", "for": "1h", "reason": "power cut"}
+
+    def create(key: dict[str, Any], sealed: str, excluded: str) -> list[str]:
+        return [f"{V1}/{kind}/" + c.api.must("POST", f"{V1}/{kind}", body, key=key["secret"])["id"]
+                for kind, body in (("seals", {"organization": "acme", "month": sealed}), ("exclusions", exclusion(excluded)))]
+
+    def apply(**changes: str) -> int:
+        return c.api.call("POST", f"{V1}/apply", {"exclusions": [exclusion("2025-03") | changes]}, key=customer["secret"]).status
+
+    customer, leaver = new_key("customer", organization="acme"), new_key("leaver")
+    providers, customers = create(new_key("staff"), "2026-01", "2025-01"), create(customer, "2026-02", "2025-02")
+    c.stop()
+    NOW.run(c).start()
+    providers += create(leaver, "2026-03", "2025-03")
+    customers += create(customer, "2026-04", "2025-04")
+    c.api.must("DELETE", f"{V1}/keys/{leaver['id']}")
+    c.stop()
+    c.start()
+    for path in providers:
+        refused = c.api.call("DELETE", path, key=customer["secret"])
+        check(refused.status == 422 and b"only the provider" in refused.body, f"the customer removes {path}: {refused.status}")
+    equal((apply(**{"for": "1s"}), apply(reason="our fault"), apply()), (422, 422, 200), "a file that shortens, rewords or repeats the provider's exclusion")
+    equal([c.api.call("DELETE", path, key=customer["secret"]).status for path in customers], [204] * 4, "the customer's own")
+    equal([c.api.call("DELETE", path).status for path in providers], [204] * 4, "the provider's own")
 
 
 @needs()

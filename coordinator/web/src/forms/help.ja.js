@@ -343,7 +343,7 @@ export default {
   'exclusion.reason': 'この期間を集計に含めない理由です。',
   'seal.organization': 'レポートを確定する組織です。未設定の場合はキーの組織、それもなければ default です。',
   'seal.month': '終了してから 1 時間以上たった月を指定します。例：2026-11',
-  'seal.note': 'レポートの送付先などを記録できます。',
+  'seal.note': 'レポートの送付先などを記録できます。この組織のすべてのユーザーが読めます。',
 
   'region.name': '一意の名前です。例：ap-northeast-1',
   'region.title': '画面に表示する名前です。例：東京',

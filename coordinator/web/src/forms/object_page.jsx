@@ -3,7 +3,7 @@
 import { FileText, Plus } from 'lucide';
 import { useState } from 'preact/hooks';
 import { useAnswer, useLive } from '../answer.js';
-import { get, getAll, may, send, unlessChanged } from '../api.js';
+import { get, getAll, isProvider, may, send, unlessChanged } from '../api.js';
 import { useDraft } from '../draft/draft.js';
 import { EditorFrame } from '../draft/frame.jsx';
 import { showWarnings } from '../draft/warnings.js';
@@ -48,7 +48,7 @@ import { selectorsIn, unmatched } from './selector.jsx';
  *   FIXED: objects cannot be changed, only created and removed. CREATE_BY_PUT: a new object is sent to ONE of its id.
  */
 
-/** @typedef {{ id?: string, source?: string }} Listed */
+/** @typedef {{ id?: string, source?: string, by_provider?: boolean }} Listed */
 /** The type of the items follows from the path of the list. @template {string} Path @typedef {KindOf<ItemOf<Path> & Listed> & { list: Path }} Kind */
 
 /** @param {{ source?: string }} props */
@@ -142,7 +142,11 @@ function List({ kind, editable }) {
       )}
       {kind.actions?.(item, reload)}
       {editable && !kind.fixed && <Button href={where({ edit: idOf(kind, item) })}>{t('edit')}</Button>}
-      {editable && <Do sure text={t('remove')} consequence={kind.loss && t(kind.loss)} act={() => remove(item)} />}
+      {item.by_provider && !isProvider() ? (
+        <Badge>{t('form_by_provider')}</Badge>
+      ) : (
+        editable && <Do sure text={t('remove')} consequence={kind.loss && t(kind.loss)} act={() => remove(item)} />
+      )}
     </span>
   );
   return (

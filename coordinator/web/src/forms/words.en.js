@@ -31,6 +31,7 @@ export default {
   form_lines: 'One per line.',
   form_local_time: 'In the time zone of this browser.',
   form_file: 'From {source}',
+  form_by_provider: 'Set by your provider',
   form_from_file: 'This comes from the files of source “{source}”. The next apply overwrites changes that you make here.',
   pick_search: 'Choose or search…',
   pick_or_type: 'Choose, or type a new one…',

@@ -30,6 +30,7 @@ export default {
   form_lines: '1 行に 1 つ入力します。',
   form_local_time: 'このブラウザーのタイムゾーンで入力します。',
   form_file: '{source} から適用',
+  form_by_provider: 'サービス提供者が設定',
   form_from_file: 'ソース「{source}」のファイルで管理されています。ここでの変更は次回の適用で上書きされます。',
   pick_search: '選択または検索…',
   pick_or_type: '選択または新しく入力…',
