@@ -41,7 +41,7 @@ class WallClock:
 
 def noon_of(lab, day):
     """A clock that starts at 12:00 UTC of the datetime.date DAY, for a test whose results depend on the date."""
-    return WallClock(lab, "fixed", calendar.timegm(day.timetuple()) + 12 * 3600 - round(time.time()))
+    return WallClock(lab, "fixed", calendar.timegm(day.timetuple()) + 12 * 3600 - int(time.time()))
 
 
 class System:
