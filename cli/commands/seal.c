@@ -28,10 +28,13 @@ static void add_corrections(struct table *t, const json_t *item)
 	size_t i;
 
 	json_array_foreach (json_object_get(seal, "corrections"), i, correction) {
+		/* A coordinator of version 0.11 has only the figure after the last one. */
+		const json_t *own = json_object_get(correction, "available");
+
 		table_add(t, value_text(item, "name", NULL));
 		table_add(t, value_text(item, "organization", NULL));
 		report_add_percent(t, value_at(item, "available"), "");
-		report_add_percent(t, value_at(seal, "corrected.available"), "");
+		report_add_percent(t, own ? own : value_at(seal, "corrected.available"), "");
 		table_add_local(t, value_text(correction, "at", NULL));
 		table_add(t, value_text(correction, "reason", NULL));
 	}

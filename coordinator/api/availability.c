@@ -16,6 +16,7 @@
 #include "coordinator/reports/excluded.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/rand.h"
 
 #include <stdlib.h>
@@ -126,7 +127,7 @@ static struct group *add_to(
 		g->corrected.seconds[state] += s->corrected.seconds[state];
 	}
 	if (s->corrections)
-		json_object_update(g->corrections, s->corrections);
+		corrections_add(g->corrections, s->corrections);
 	return g;
 }
 
@@ -209,13 +210,38 @@ static char *last_name(const struct api_request *r, struct tenure_walk w)
 	return hidden ? hidden : mem_strdup(name);
 }
 
-/* Adds the tenure that W is at to OUT, without the exclusions of SEAL (NULL: all exclusions). */
-static void count(struct availability_report *p, const struct tenure_walk *w,
-	const struct sealed_month *seal, struct availability *out)
+/* The figures of the tenure that W is at, with the exclusions that have been applied. */
+static struct availability count(struct availability_report *p, const struct tenure_walk *w)
 {
-	ledger_exclude_sealed(&p->reading, p->listing.r->coordinator->registry, w, seal);
-	report_period_add(&p->period, zone_of(p, w->as.organization), out, p->reading.span,
+	struct availability out = {};
+
+	report_period_add(&p->period, zone_of(p, w->as.organization), &out, p->reading.span,
 		p->reading.n, (struct window){w->begin_s * 1000, w->end_s * 1000});
+	return out;
+}
+
+/* Applies the exclusions that SEAL lacks one by one, so that each has a figure of its own. */
+static void correct(struct availability_report *p, const struct tenure_walk *w,
+	const struct sealed_month *seal, struct portion *s)
+{
+	struct registry *registry = p->listing.r->coordinator->registry;
+
+	s->corrections = corrections_find(registry, seal, w, caller_scope(p->listing.r));
+	s->corrected = s->time;
+	json_t *list = corrections_list(s->corrections), *correction;
+	size_t i;
+
+	json_array_foreach (list, i, correction) {
+		const struct availability before = s->corrected;
+
+		ledger_exclude_one(&p->reading,
+			objects_find(registry, &exclusion_type, nullptr,
+				member_text(correction, "exclusion")),
+			w);
+		s->corrected = count(p, w);
+		correction_note_effect(correction, &before, &s->corrected);
+	}
+	json_decref(list);
 }
 
 /* When the monitor was created. Its ledger begins earlier if the clock was set back afterwards. */
@@ -253,12 +279,10 @@ static void add_monitor(
 		if (p->reader)
 			excluded_note(p->reader->exclusions, r->coordinator->registry, &p->reading,
 				&w, seal, caller_scope(r));
-		count(p, &w, seal, &s.time);
-		if (seal) {
-			count(p, &w, NULL, &s.corrected);
-			s.corrections = corrections_find(
-				r->coordinator->registry, seal, &w, caller_scope(r));
-		}
+		ledger_exclude_sealed(&p->reading, r->coordinator->registry, &w, seal);
+		s.time = count(p, &w);
+		if (seal)
+			correct(p, &w, seal, &s);
 		if (p->by == BY_LABEL)
 			add_labels(p, &s);
 		else if (p->by != BY_OBJECTIVE)
@@ -303,7 +327,7 @@ static json_t *seal_json(const struct sealed_month *seal, const struct group *g)
 				  seconds_json(&g->corrected));
 
 	return json_pack("{s:o, s:o?, s:o}", "at", json_time(seal->created_wall_ms), "corrected",
-		corrected, "corrections", corrections_list(g->corrections));
+		corrected, "corrections", corrections_describe(g->corrections, g->sum));
 }
 
 static json_t *group_json(const struct availability_report *p, const struct group *g)

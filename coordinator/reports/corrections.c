@@ -48,3 +48,61 @@ json_t *corrections_list(json_t *by_id)
 	}
 	return list;
 }
+
+/* ---- effects: for each state of the ledger, the seconds that a correction adds or takes away */
+
+static int64_t effect_on(const json_t *correction, int state)
+{
+	return json_integer_value(
+		json_array_get(json_object_get(correction, "effect"), (size_t)state));
+}
+
+void correction_note_effect(
+	json_t *correction, const struct availability *before, const struct availability *after)
+{
+	json_t *effect = json_array();
+
+	for (int state = 0; state < LEDGER_STATE_COUNT; state++)
+		json_array_append_new(
+			effect, json_integer(effect_on(correction, state) + after->seconds[state] -
+					     before->seconds[state]));
+	json_object_set_new(correction, "effect", effect);
+}
+
+static void add_effect(struct availability *to, const json_t *correction)
+{
+	for (int state = 0; state < LEDGER_STATE_COUNT; state++)
+		to->seconds[state] += effect_on(correction, state);
+}
+
+void corrections_add(json_t *of_group, json_t *by_id)
+{
+	json_t *correction;
+	const char *id;
+
+	json_object_foreach (by_id, id, correction) {
+		json_t *known = json_object_get(of_group, id);
+		struct availability effect = {};
+
+		add_effect(&effect, correction);
+		if (known)
+			correction_note_effect(known, &(struct availability){}, &effect);
+		else
+			json_object_set_new(of_group, id, json_copy(correction));
+	}
+}
+
+json_t *corrections_describe(json_t *of_group, struct availability sealed)
+{
+	json_t *list = corrections_list(of_group);
+
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		json_t *shown = json_copy(json_array_get(list, i));
+
+		add_effect(&sealed, shown);
+		json_object_del(shown, "effect");
+		json_object_set_new(shown, "available", json_percent(availability_share(&sealed)));
+		json_array_set_new(list, i, shown);
+	}
+	return list;
+}

@@ -205,6 +205,17 @@ void ledger_exclude(
 	ledger_exclude_sealed(g, registry, w, NULL);
 }
 
+void ledger_exclude_one(
+	struct ledger_reading *g, const struct excluded_period *e, const struct tenure_walk *w)
+{
+	struct span span;
+
+	if (!ledger_excluded_span(e, w, nullptr, &span))
+		return;
+	ledger_append(g, &span);
+	resolve(g);
+}
+
 /* Appends the parts of EXCLUDED in which one of the first N spans of G is down. */
 static void exclude_downtime(struct ledger_reading *g, size_t n, const struct span *excluded)
 {

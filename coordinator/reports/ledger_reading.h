@@ -48,6 +48,9 @@ void ledger_exclude(
 /* Like ledger_exclude(), but only with the exclusions that SEAL includes; NULL: all. */
 void ledger_exclude_sealed(struct ledger_reading *g, struct registry *registry,
 	const struct tenure_walk *w, const struct sealed_month *seal);
+/* Like ledger_exclude(), but only with E. */
+void ledger_exclude_one(
+	struct ledger_reading *g, const struct excluded_period *e, const struct tenure_walk *w);
 /* Like ledger_exclude(), but only with the exclusions for status pages, and only on downtime. */
 void ledger_exclude_public(
 	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w);

@@ -206,6 +206,7 @@ def seals(site: Site) -> None:
     equal([(c["exclusion"], c["at"], c["reason"]) for c in seal["corrections"]], [(late["id"], late["created_at"], "power cut")], "corrections")
     first_day_s = sum(row["seconds"].values()) - 2 * 16 * 86400  # both monitors were created on 15 January
     equal((seal["corrected"]["seconds"]["down"], seal["corrected"]["seconds"]["excluded"]), (0, 3600 + first_day_s), "the corrected figures")
+    equal(seal["corrections"][0]["available"], seal["corrected"]["available"], "the figure of a correction of two monitors")
     table = site.quorate(f"report availability --month {JANUARY} --by service")
     check(all(word in table for word in ("were sealed on 2027-02-0", "CORRECTED", "power cut")), f"the table: {table}")
     check("corrections" in site.quorate(f"report availability --month {JANUARY} --csv"), "the note beside a CSV file")

@@ -183,7 +183,7 @@ function Corrections({ report }) {
         row={({ a, name, c }) => [
           name,
           percent(a.available),
-          percent(a.seal?.corrected?.available),
+          percent(c.available),
           inZone(c.at, a.time_zone, { dateStyle: 'long' }),
           (!c.internal && c.reason) || '–',
         ]}
