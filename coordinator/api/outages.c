@@ -6,6 +6,7 @@
 #include "coordinator/api/hidden_keys.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/reports/excluded.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -98,6 +99,9 @@ static void add_outage(struct search *s, const char *reason)
 		"seconds", (json_int_t)s->down_s, "reason", reason, "case",
 		o->alert_case[0] ? o->alert_case : NULL);
 
+	if (!s->batch && of &&
+		excluded_is_whole(s->r->coordinator->registry, of, o->from_s, o->to_s))
+		json_object_set_new(item, "excluded", json_true());
 	if (s->batch && of) {
 		json_set_text(item, "organization", of->m.organization);
 		json_set_text(item, "monitor", api_monitor(s->r, &of->m)->name);

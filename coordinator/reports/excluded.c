@@ -74,3 +74,20 @@ json_t *excluded_reasons(const json_t *list, int64_t from_s, int64_t to_s)
 			json_array_append(out, json_object_get(one, "reason"));
 	return out;
 }
+
+bool excluded_is_whole(
+	struct registry *r, const struct registered *monitor, int64_t from_s, int64_t to_s)
+{
+	const struct former_monitor subject = former_of(monitor);
+	struct tenure_walk w = {
+		.of = &subject, .id = monitor->m.id, .from_s = from_s, .to_s = to_s};
+	struct ledger_reading ledger = {};
+
+	ledger_append(&ledger, &(struct span){from_s, to_s, LEDGER_DOWN, ""});
+	while (tenure_next(&w))
+		ledger_exclude(&ledger, r, &w);
+	bool is_whole = ledger_down_s(ledger.span, ledger.n, from_s, to_s) == 0;
+
+	ledger_clear(&ledger);
+	return is_whole;
+}

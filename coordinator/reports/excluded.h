@@ -16,6 +16,9 @@ bool excluded_is_internal(const struct excluded_period *e, const char *organizat
  */
 void excluded_note(json_t *by_monitor, struct registry *r, const struct ledger_reading *ledger,
 	const struct tenure_walk *w, const struct sealed_month *seal, const char *scope);
+/* Whether all the time from FROM_S to TO_S is excluded for MONITOR. */
+bool excluded_is_whole(
+	struct registry *r, const struct registered *monitor, int64_t from_s, int64_t to_s);
 /* How many seconds from FROM_S to TO_S such a LIST (may be NULL) covers. */
 int64_t excluded_seconds(const json_t *list, int64_t from_s, int64_t to_s);
 /* A new list of the reasons for these seconds that the report may show. */

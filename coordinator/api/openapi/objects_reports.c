@@ -17,6 +17,7 @@ OBJECT(outage) = {
 	{"seconds", "integer", "Its downtime, without the time that was not monitored; until now, if it continues."},
 	{"reason", "text|null", "null: it had no alert, and its results have expired."},
 	{"case", "text|null", "Of its alert."},
+	{"excluded?", "boolean", "All of it is excluded from reports. Only in the list of one monitor."},
 	{"organization?", "text", "Only in the list of all monitors, like the next two."},
 	{"monitor?", "text", "The name."},
 	{"monitor_id?", "id", NULL},
@@ -89,6 +90,7 @@ OBJECT(state_seconds) = {
 OBJECT(correction) = {
 	{"exclusion", "id", NULL}, {"at", "time", "When it was created."}, {"from", "time", "The excluded time."}, {"to", "time", NULL},
 	{"reason", "text|null", "null: the exclusion belongs to the operator."},
+	{"available", "number|null", "The availability with this correction and the older ones."},
 	{"internal?", "boolean", "The caller may read the reason, but the monitor's organization may not."},
 	END};
 OBJECT(corrected) = {{"available", "number|null", NULL}, {"observed", "number", NULL}, {"seconds", "state_seconds", NULL}, END};

@@ -58,23 +58,33 @@ def test_dashboard_monthly_report(lab: Lab) -> None:
         f.write(base64.b64decode(browser.debug("Page.printToPDF", paperWidth=8.27, paperHeight=11.69)["data"]))
     equal(browser.printed_pages(), 1, "pages of the report")
 
-    browser.run("performance.clearResourceTimings()")
+    browser.wait_text(".report-summary", "SLOs met")
+    cleared_at = browser.run("performance.clearResourceTimings(); return performance.now()")  # the requests for other languages may still run
     browser.click("main a[aria-label='December 2026']")
     browser.wait_text("main", "1 December 2026 to 31 December 2026")
     browser.wait_text("[aria-labelledby=figures]", "102 ms")  # the roll-ups of November and January have 2 s
-    paths = browser.run("return performance.getEntriesByType('resource').map((x) => new URL(x.name).pathname)")
+    paths = browser.run("return performance.getEntriesByType('resource').filter((x) => x.startTime > arguments[0]).map((x) => new URL(x.name).pathname)", cleared_at)
     equal([x for x in paths if x.startswith((f"{V1}/reports", f"{V1}/monitors/", f"{V1}/alerts/"))], [f"{V1}/reports/monthly"], "the requests of a report")
 
     must("POST", f"{V1}/objectives", {"name": "gold", "organization": "acme", "monitors": [shop], "target": "99.9%"})
     browser.click("nav a[href='/reports/seals']")
     press(browser, "Seal a month")
     fill(browser, "Month", "2026-12")
+    browser.wait_text("main form", "This seals only the reports of default.")
     pick(browser, "Organization", "ACME <b>Ltd.</b>")
+    browser.wait_text("main form", "This seals only the reports of ACME <b>Ltd.</b>. Its users can read the note.")
+    look(browser, "seal-form")
     press(browser, "Create")
     browser.wait_text("main tbody", "December 2026", 60)
     browser.click("nav a[href='/reports/exclusions']")
     press(browser, "Exclude a period")
+    pick(browser, "Monitors", "shop")
+    browser.wait_text("main form", "Without an organization, this exclusion is internal.")
     look(browser, "exclusion-form")
+    for label, value in (("Reason", "our test"), ("From", "2026-12-02T08:00"), ("To", "2026-12-02T08:30")):  # the first half of the outage
+        fill(browser, label, value)
+    press(browser, "Create")
+    browser.wait_text("main tbody", "Internal (applies to: ACME <b>Ltd.</b>)")
     equal(json.loads(lab.cli(c, "-o", "json", "report", "sealed").stdout)["items"][0]["organization"], "acme", "whose month is sealed")
 
     visit(browser, f"/monitors/{shop}")
@@ -84,7 +94,10 @@ def test_dashboard_monthly_report(lab: Lab) -> None:
     look(browser, "exclude-for-customer")
     press(browser, "Exclude", "dialog")
     browser.wait_text("[aria-labelledby=past-outages]", "Excluded")
+    browser.open(f"http://127.0.0.1:{c.port}/monitors/{shop}")
+    browser.wait_text("[aria-labelledby=past-outages]", "Excluded")
     visit(browser, "/reports?month=2026-12&org=acme")
     for name in ("SLO: gold", "shop"):
+        browser.wait_text("[aria-labelledby=corrections]", f"{name}\t99.865 %\t99.932 %\t15 January 2027\t–")
         browser.wait_text("[aria-labelledby=corrections]", f"{name}\t99.865 %\t100.000 %\t15 January 2027\ta power cut")
     look(browser, "report-corrections")

@@ -36,6 +36,12 @@ function defaultOwner(x) {
   return monitors.value.find((m) => m.id === x.monitors?.[0] || m.name === x.monitors?.[0])?.organization ?? ownOrganization.value;
 }
 
+/** The organization that an object with the selector X will belong to, if any. @param {Selector} x */
+export const ownerOf = (x) =>
+  (x.organization !== ALL_ORGANIZATIONS && x.organization) ||
+  defaultOwner(x) ||
+  (severalOrganizations.value ? undefined : ownOrganization.value);
+
 /** @param {Schema} schema */
 export const isSelector = ({ properties }) => Boolean(properties?.match && properties.monitors?.['x-refers-to']);
 

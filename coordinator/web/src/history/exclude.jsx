@@ -5,7 +5,6 @@ import { send } from '../api.js';
 import { Form, useRefusal } from '../forms/form.jsx';
 import { t } from '../i18n.js';
 import { isNamed, organizationTitle } from '../organizations.js';
-import { Badge } from '../ui/badge.jsx';
 import { Button } from '../ui/button.jsx';
 import { Dialog, DialogActions } from '../ui/dialog.jsx';
 import { Field } from '../ui/field.jsx';
@@ -15,7 +14,7 @@ import { minute } from './chart.jsx';
 
 /** @typedef {{ m: Monitor, from: string, to: string }} Outage */
 
-/** @param {Outage & { onClose: () => void, onDone: () => void }} props */
+/** @param {Outage & { onClose: () => void, onDone: () => Promise<void> }} props */
 function ExcludeDialog({ m, from, to, onClose, onDone }) {
   const [reason, setReason] = useState(''),
     [isPublic, setPublic] = useState(false),
@@ -24,9 +23,9 @@ function ExcludeDialog({ m, from, to, onClose, onDone }) {
     ? t('exclusion_read_by', { name: organizationTitle(m.organization ?? '') })
     : t('exclusion_in_report');
   const submit = () =>
-    send('POST', '/exclusions', { organization: m.organization, monitors: [m.id ?? ''], from, to, reason, status_pages: isPublic }).then(
-      onDone,
-    );
+    send('POST', '/exclusions', { organization: m.organization, monitors: [m.id ?? ''], from, to, reason, status_pages: isPublic })
+      .then(onDone)
+      .then(onClose);
   return (
     <Dialog title={t('exclusion_create')} onClose={onClose}>
       <Form refusal={refusal} submit={submit}>
@@ -45,17 +44,15 @@ function ExcludeDialog({ m, from, to, onClose, onDone }) {
   );
 }
 
-/** @param {Outage} props */
+/** @param {Outage & { onDone: () => Promise<void> }} props */
 export function Exclude(props) {
-  const [isOpen, setOpen] = useState(false),
-    [isDone, setDone] = useState(false);
-  if (isDone) return <Badge>{t('report_not_counted')}</Badge>;
+  const [isOpen, setOpen] = useState(false);
   return (
     <>
       <Button compact onClick={() => setOpen(true)}>
         {t('outage_exclude')}
       </Button>
-      {isOpen && <ExcludeDialog {...props} onClose={() => setOpen(false)} onDone={() => setDone(true)} />}
+      {isOpen && <ExcludeDialog {...props} onClose={() => setOpen(false)} />}
     </>
   );
 }

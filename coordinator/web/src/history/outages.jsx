@@ -6,6 +6,7 @@ import { get, getAll, may, present } from '../api.js';
 import { outagesCsv, save } from '../csv.js';
 import { Problem } from '../forms/form.jsx';
 import { duration, lang, t, withLocalTimes } from '../i18n.js';
+import { Badge } from '../ui/badge.jsx';
 import { Button } from '../ui/button.jsx';
 import { Loading } from '../ui/loading.jsx';
 import { Panel } from '../ui/panel.jsx';
@@ -45,8 +46,12 @@ function Degraded({ spans }) {
 /** A change of STATE or of ALERTS, the number of open ones, reloads the table. @param {{ m: Monitor, state: string, alerts: number }} props */
 export function Outages({ m, state, alerts }) {
   const [limit, setLimit] = useState(FIRST_SHOWN),
-    { value: past, error } = useAnswer(() => load(m.id, limit), [m.id, limit, state, alerts, lang.value], RENEW_MS),
+    { value: past, replace, error } = useAnswer(() => load(m.id, limit), [m.id, limit, state, alerts, lang.value], RENEW_MS),
     value = past?.outages;
+  const reload = () => load(m.id, limit).then(replace, () => {});
+  /** @param {Api<'outage'>} x */
+  const exclusion = ({ from, to, excluded }) =>
+    excluded ? <Badge>{t('report_not_counted')}</Badge> : to && may('editor') && <Exclude {...{ m, from, to }} onDone={reload} />;
   return (
     <Panel
       id="past-outages"
@@ -73,7 +78,7 @@ export function Outages({ m, state, alerts }) {
             ) : (
               '–'
             ),
-            ...(may('editor') ? [x.to && <Exclude key="exclude" m={m} from={x.from} to={x.to} />] : []),
+            ...(may('editor') || value.some((other) => other.excluded) ? [exclusion(x)] : []),
           ]}
         />
       )}

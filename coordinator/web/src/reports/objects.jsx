@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 // What reports depend on: SLOs with their error budgets, excluded periods, and sealed months.
 import { ObjectPage } from '../forms/object_page.jsx';
-import { SELECTOR_FIELDS, owner, selectorWords } from '../forms/selector.jsx';
+import { SELECTOR_FIELDS, owner, ownerOf, selectorWords } from '../forms/selector.jsx';
 import { duration, moment, monthName, t } from '../i18n.js';
-import { ifSeveral, organizationTitles, ownOrganization } from '../organizations.js';
+import { ifSeveral, organizationTitle, organizationTitles, ownOrganization, severalOrganizations } from '../organizations.js';
+import { Callout } from '../ui/callout.jsx';
 import { percent } from './format.js';
 
 /** @param {{ budget: { seconds: number, left_seconds: number, left: number } }} props */
@@ -49,6 +50,14 @@ export const Objectives = () => (
   />
 );
 
+/** KEY says who reads an object of ORGANIZATION. @param {string} key @param {string} [organization] */
+const readers = (key, organization) =>
+  severalOrganizations.value && (
+    <Callout>
+      <bdi>{organization ? t(key, { name: organizationTitle(organization) }) : t('exclusion_unowned')}</bdi>
+    </Callout>
+  );
+
 export const Exclusions = () => (
   <ObjectPage
     kind={{
@@ -60,10 +69,11 @@ export const Exclusions = () => (
       one: (id) => `/exclusions/${id}`,
       fixed: true,
       first: ['reason', 'from', 'to', 'status_pages', ...SELECTOR_FIELDS],
+      below: (x) => readers('exclusion_read_by', ownerOf(x)),
       heads: ['why', ...ifSeveral('organization'), 'monitors', 'from', 'until', 'report_by'],
       row: (x) => [
         x.status_pages ? t('exclusion_public', { reason: x.reason }) : x.reason,
-        ...ifSeveral(organizationTitles(x) || t('all')),
+        ...ifSeveral(x.organization ? organizationTitles(x) : t('exclusion_internal', { names: organizationTitles(x) || t('all') })),
         selectorWords(x),
         moment(x.from, 0),
         moment(x.to, 0),
@@ -83,7 +93,10 @@ export const Seals = () => (
       list: '/seals',
       one: (id) => `/seals/${id}`,
       fixed: true,
+      fresh: { organization: ownOrganization.value },
+      controls: { organization: owner },
       first: ['month', 'organization', 'note'],
+      below: (x) => readers('seal_read_by', x.organization),
       heads: ['seal_month', ...ifSeveral('organization'), 'seal_note', 'report_by'],
       row: (x) => [
         <a key="month" href={`/reports?month=${x.month}&org=${encodeURIComponent(x.organization)}`}>

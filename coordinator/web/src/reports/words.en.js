@@ -47,6 +47,10 @@ export default {
   exclusion_public: '{reason} (also on status pages)',
   exclusion_in_report: 'The monthly report shows this reason.',
   exclusion_read_by: 'The users of {name} can read this reason, and their monthly report shows it.',
+  exclusion_unowned:
+    'Without an organization, this exclusion is internal. It changes the figures of your customers, but they see neither it nor its reason.',
+  exclusion_internal: 'Internal (applies to: {names})',
+  seal_read_by: 'This seals only the reports of {name}. Its users can read the note.',
   'l_exclusion.status_pages': 'Also remove from status pages',
   'h_exclusion.reason':
     'Why this period does not count toward availability. If the exclusion names an organization, its report shows this.',
@@ -57,4 +61,5 @@ export default {
   seal_month: 'Month',
   seal_note: 'Note',
   'l_seal.month': 'Month',
+  'h_seal.organization': 'Each organization is sealed separately.',
 };

@@ -47,6 +47,9 @@ export default {
   exclusion_public: '{reason}（ステータスページからも除外）',
   exclusion_in_report: 'この理由は月次レポートに表示されます。',
   exclusion_read_by: 'この理由は {name} のユーザーも読むことができ、その月次レポートに表示されます。',
+  exclusion_unowned: '組織を選ばない場合、この除外は内部用です。顧客の集計には反映されますが、除外とその理由は顧客には表示されません。',
+  exclusion_internal: '内部用（対象：{names}）',
+  seal_read_by: '確定されるのは {name} のレポートだけです。この組織のユーザーはメモを読めます。',
   'l_exclusion.status_pages': 'ステータスページからも除外する',
   'h_exclusion.reason': 'この期間を稼働率の集計に含めない理由です。組織を指定した場合は、その組織のレポートに表示されます。',
   exclusion_none: '除外期間はありません。除外した期間は、レポートとSLOで稼働にも停止にも数えません。',
@@ -54,5 +57,6 @@ export default {
   seal_none: '確定した月はありません。レポートを送ったら月を確定してください。数値が固定され、後からの除外は訂正として表示されます。',
   seal_month: '月',
   seal_note: 'メモ',
+  'h_seal.organization': '確定は組織ごとに行います。',
   'l_seal.month': '月',
 };
