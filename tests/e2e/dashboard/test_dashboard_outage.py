@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
 """The beginning of an outage in Chromium: the headline, the tab's icon, the bars and the graph."""
+from kit.api import V1
 from kit.browser import Browser
 from kit.dashboard import log_in, look, visit
+from kit.ui_editor import create_monitor
 from lab import Lab, check, equal, wait_for
 from needs import needs
 from peers import Site
@@ -67,3 +69,28 @@ def test_dashboard_alert_duration(lab: Lab) -> None:
     log_in(lab, c, browser)
     browser.wait_text(".problems", alert["case"])
     equal(browser.run("return document.querySelector('.problems .a-time time').dateTime"), alert["started_at"], "the start of the duration")
+
+
+@needs("browser", seconds=15)
+def test_dashboard_saved_goes(lab: Lab) -> None:
+    """The confirmation of a new monitor can be closed, and does not call a monitor up that has gone down."""
+    c = lab.coordinator().start()
+    lab.trio(c)
+    lab.wait_settled(c)
+    site = Site(lab)
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+
+    def create(name: str) -> None:
+        create_monitor(browser, "http", name, site.url)
+        browser.wait_text(".outcome.after", "The monitor is up.", 60)
+
+    create("blog")
+    look(browser, "saved")
+    browser.click(".outcome.after button")
+    browser.wait_run("the bar to close", "return !document.querySelector('.outcome.after')")
+    create("shop")
+    site.down()
+    c.api.must("PUT", f"{V1}/monitors/shop", {"name": "shop", "http": site.url, "interval": "1s", "timeout": "1s", "quorum": {"gap": "500ms"}})
+    browser.wait_text("main .badge", "Down", 60)
+    browser.wait_run("the bar to go", "return !document.querySelector('.outcome.after')")

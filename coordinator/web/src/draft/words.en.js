@@ -26,4 +26,5 @@ export default {
   saved_up: '{n|The monitor is|The monitors are} up.',
   saved_warnings: 'Saved, with {n|a warning|warnings}',
   saved_warnings_dismiss: 'Dismiss the warnings',
+  saved_dismiss: 'Dismiss the confirmation',
 };

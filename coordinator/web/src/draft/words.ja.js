@@ -26,4 +26,5 @@ export default {
   saved_up: '{n}件のモニターが正常です。',
   saved_warnings: '保存しました。警告が{n}件あります',
   saved_warnings_dismiss: '警告を閉じる',
+  saved_dismiss: 'メッセージを閉じる',
 };
