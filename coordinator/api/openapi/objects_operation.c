@@ -283,6 +283,7 @@ OBJECT(overview_alert) = {
 	{"monitor", "id|null", "null: it is about a probe or an SLO."},
 	{"objective?", "text", "The name of the SLO that it is about."}, {"probe?", "text|null", "The name of the probe that it is about."},
 	{"organization", "text", NULL}, {"started_at?", "time|null", "When its cause began."},
+	{"down_since?", "time", "Of a flapping alert: its monitor is down now, since then."},
 	{"names?", "{text}", "For an author such as `anna.email (link)`: the full name of the person."},
 	{"acknowledged_by", "text|null", "null: nobody, or hidden from customers."},
 	{"seen_by_customer?", "boolean", "Only the customer has acknowledged it, and the caller acts for the provider."},

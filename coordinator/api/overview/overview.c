@@ -109,7 +109,7 @@ static json_t *alert_json(const json_t *alert)
 	const json_t *objective = json_object_get(alert, "objective");
 	const json_t *probe = json_object_get(alert, "probe");
 	const char *members[] = {"id", "case", "organization", "kind", "severity", "state",
-		"started_at", "opened_at", "holds_back", "muted_until", NULL};
+		"started_at", "down_since", "opened_at", "holds_back", "muted_until", NULL};
 	json_t *out = json_pick(alert, members);
 
 	put_text(out, "monitor", monitor, "id");

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: MIT
 """The beginning of an outage in Chromium: the headline, the tab's icon, the bars and the graph."""
+import os
+
 from kit.api import V1
 from kit.browser import Browser
 from kit.dashboard import log_in, look, visit
 from kit.ui_editor import create_monitor
-from lab import Lab, check, equal, wait_for
+from lab import Lab, check, equal, wait_for, write
 from needs import needs
 from peers import Site
 
@@ -94,3 +96,34 @@ def test_dashboard_saved_goes(lab: Lab) -> None:
     c.api.must("PUT", f"{V1}/monitors/shop", {"name": "shop", "http": site.url, "interval": "1s", "timeout": "1s", "quorum": {"gap": "500ms"}})
     browser.wait_text("main .badge", "Down", 60)
     browser.wait_run("the bar to go", "return !document.querySelector('.outcome.after')")
+
+
+@needs("browser", seconds=20)
+def test_dashboard_flapping_outage(lab: Lab) -> None:
+    """While a flapping monitor is down, the overview and the pages of the monitor and of the alert show that outage."""
+    c = lab.coordinator().start()
+    lab.trio(c)
+    lab.wait_settled(c)
+    broken = lab.file("broken")
+    site = Site(lab, rules=f'if (-f {broken}) {{ return 503 "the database is gone"; }}')
+    lab.monitor(c, "shop", "http", site.url, alert={"flapping": {"changes": 2}})
+    lab.wait_state(c, "shop", "up", 60)
+    write(broken, "")
+    wait_for(lambda: c.alerts(state="open", kind="down"), "the first outage", 60)
+    os.remove(broken)
+    wait_for(lambda: c.alerts(state="open", kind="flapping"), "the flapping alert", 60)
+    lab.wait_state(c, "shop", "up", 60)
+    write(broken, "")
+    alert = wait_for(lambda: next((a for a in c.alerts(state="open", kind="flapping") if "down_since" in a), None), "the second outage", 60)
+    browser = Browser(lab)
+    browser.debug("Emulation.setTimezoneOverride", timezoneId="UTC")
+    log_in(lab, c, browser)
+    browser.wait_text(".problems", alert["case"])
+    equal(browser.run("return document.querySelector('.problems .a-time time').dateTime"), alert["down_since"], "the start in the overview")
+    for page in ("/monitors/shop", f"/alerts/{alert['case']}"):
+        visit(browser, page)
+        browser.wait_text("main", "Timeline" if "alerts" in page else "Availability")
+        for part, words in ((".summary h2", f"Down since {alert['down_since'][11:19]}"), (".summary-reason", "503"), (".response", "503 the database is gone")):
+            browser.wait_text(part, words)
+    check("0 of 3" not in browser.text("main") and "status 200" not in browser.text("main"), f"the alert's page: {browser.text('main')}")
+    look(browser, "flapping-outage")

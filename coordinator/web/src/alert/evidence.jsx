@@ -11,6 +11,7 @@ import { Badge } from '../ui/badge.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { Decision } from './cause.jsx';
 import { Paths } from './paths.jsx';
+import { isFailing } from './summary.jsx';
 /** @import { Alert, Vote } from '../types' */
 
 /** Votes that differ only in their probe and their response time are one group. @param {Vote[]} votes */
@@ -53,6 +54,7 @@ export function Evidence({ a }) {
   const votes = (a.opening ?? a).votes ?? [],
     seen = a.observed;
   if (votes.length === 0) return null; // nobody votes on a probe or an SLO
+  if (a.kind === 'flapping' && !votes.some(isFailing)) return null; // a recovery has opened it
   return (
     <>
       <Hosts seen={[{ region: null, addresses: seen?.addresses }]} />

@@ -3,7 +3,7 @@
 /** @import { Alert, Vote } from '../types' */
 
 /** The kinds of alerts that failed checks open, and not a threshold. */
-const FAILURES = ['down', 'regional'];
+const FAILURES = ['down', 'regional', 'flapping'];
 
 /**
  * The AFFECTED among ALL votes. An open alert follows PRESENT, the monitor's votes now, since regions may have joined it or recovered.

@@ -12,6 +12,7 @@ import { Runbook, SlowPhase } from './cause.jsx';
 import { Changes, OtherRegions } from './diagnosis.jsx';
 import { placesOf } from './places.js';
 import { Recipients } from './recipients.jsx';
+import { relapseStart, useRelapse } from './relapse.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Alert, Seen, Vote } from '../types' */
 
@@ -135,7 +136,10 @@ function Handling({ a }) {
  * @param {{ a: Alert, votes?: Vote[], regions?: Alert['regions'], memo?: string | null, linked?: boolean, brief?: boolean }} props
  */
 export function AlertSummary({ a, votes, regions, memo, linked, brief }) {
-  const start = a.started_at ?? a.opened_at,
+  const downSince = relapseStart(a),
+    failure = useRelapse(a),
+    start = downSince ?? a.started_at ?? a.opened_at,
+    titleKey = downSince ? 'label_down' : TITLES[a.kind],
     where = whereOf(a, votes),
     isOver = Boolean(a.closed_at),
     isUnchecked = hasOneSeat.value && a.kind === 'undetermined'; // its last response would look current
@@ -146,7 +150,7 @@ export function AlertSummary({ a, votes, regions, memo, linked, brief }) {
         isOver
           ? t('over', { time: lastedOf(a) })
           : t('summary_since', {
-              what: TITLES[a.kind] ? t(TITLES[a.kind] ?? '') : kindOf(a),
+              what: titleKey ? t(titleKey) : kindOf(a),
               at: moment(start, now.value),
               time: duration(now.value - Date.parse(start)),
             })
@@ -163,8 +167,13 @@ export function AlertSummary({ a, votes, regions, memo, linked, brief }) {
       }
     >
       <p class="summary-reason">
-        <bdi>{reasonOf(a)}</bdi>
+        <bdi>{failure?.detail ?? reasonOf(a)}</bdi>
       </p>
+      {failure?.detail && (
+        <p>
+          <bdi>{t('summary_also', { what: kindOf(a), reason: reasonOf(a) })}</bdi>
+        </p>
+      )}
       {where && (
         <p>
           <bdi>{where}</bdi>
@@ -176,7 +185,7 @@ export function AlertSummary({ a, votes, regions, memo, linked, brief }) {
       {a.muted_until && !isOver && !linked && <p role="status">{t('muted_until', { time: moment(a.muted_until, now.value) })}</p>}
       {/* The response in an alert about some addresses is that of one which works. */}
       <Facts
-        seen={brief || isUnchecked || a.kind === 'addresses' ? null : a.observed}
+        seen={brief || isUnchecked || a.kind === 'addresses' ? null : downSince ? failure : a.observed}
         isJob={a.monitor?.type === 'heartbeat'}
         alert={a}
         memo={memo}

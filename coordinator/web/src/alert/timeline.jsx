@@ -38,14 +38,18 @@ function notifications(deliveries) {
 
 /** What happened, oldest first. @param {Alert} a @param {Api<'delivery'>[]} deliveries */
 function story(a, deliveries) {
-  const { quorum, votes } = a.opening ?? a;
+  // The votes of a flapping alert are those of its last change, and not its cause.
+  const isFlapping = a.kind === 'flapping',
+    { quorum, votes } = isFlapping ? {} : (a.opening ?? a);
   /** @type {Moment[]} */
   const moments = [
     { at: a.objective ? null : a.started_at, state: 'degraded', text: t('t_first') },
     {
       at: a.opened_at,
       state: signOf(a),
-      text: quorum ? t('t_open', { n: quorum.counted.down + quorum.counted.warning, of: quorum.seats, unit: unitOf(votes) }) : t('open'),
+      text: quorum
+        ? t('t_open', { n: quorum.counted.down + quorum.counted.warning, of: quorum.seats, unit: unitOf(votes) })
+        : t(isFlapping ? 't_open_flapping' : 'open'),
       votes,
     },
     {

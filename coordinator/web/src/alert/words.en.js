@@ -8,6 +8,8 @@ export default {
   alert_decision: 'Why the alert opened',
   alert_graph: 'Response time around the start',
   summary_since: '{what} since {at} ({time})',
+  summary_also: '{what}: {reason}',
+  t_open_flapping: 'Opened by repeated changes between up and down',
   summary_where: 'In {regions} ({n} of {of} {of|region|regions})',
   summary_working: 'Works from {regions}',
   summary_pending: 'No result yet from {regions}',

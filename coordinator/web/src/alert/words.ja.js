@@ -8,6 +8,8 @@ export default {
   alert_decision: 'アラートの判定理由（英語）',
   alert_graph: '発生前後の応答時間',
   summary_since: '{what}：{at} から（{time}）',
+  summary_also: '{what}：{reason}',
+  t_open_flapping: '発生：正常と停止の繰り返しを検知',
   summary_where: '{regions}（{of} リージョン中 {n}）',
   summary_working: '正常：{regions}',
   summary_pending: '結果待ち：{regions}',

@@ -61,7 +61,7 @@ function ofMonitor(m) {
       (a, b) => Number(b.kind === 'down') - Number(a.kind === 'down') || severityRank(a) - severityRank(b),
     ),
     state = labelState(m.label),
-    since = open[0]?.started_at ?? open[0]?.opened_at ?? m.since ?? ''; // as on the alert's page
+    since = open[0]?.down_since ?? open[0]?.started_at ?? open[0]?.opened_at ?? m.since ?? ''; // as on the alert's page
   /** @returns {Cells} */
   const cells = () => {
     const { reason, ...evidence } = evidenceOf(m);
