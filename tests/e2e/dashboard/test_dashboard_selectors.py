@@ -52,7 +52,7 @@ def test_dashboard_unmatched(lab: Lab) -> None:
         browser.click("[role=option]")
         browser.wait_text(".matches", "No monitor matches now.")
         press(browser, button, "main form")
-        browser.wait_text("dialog", "No monitor matches “Payments, tier=gold” now.")
+        browser.wait_text("dialog", "No monitor matches “Payments and tier=gold” now.")
         if page == "/notifications":
             look(browser, "unmatched-route")
         press(browser, "Cancel", "dialog")
@@ -63,3 +63,24 @@ def test_dashboard_unmatched(lab: Lab) -> None:
         browser.wait_run(f"{page} to be saved", "return document.querySelector('.outcome')?.innerText.includes('Saved.') ?? true")
         equal("gold" in str(must("GET", V1 + path)), True, f"whether {page} saved what was confirmed")
         equal("tier=gold" in browser.run("return document.querySelector('.change-warnings')?.innerText ?? ''"), False, f"whether {page} repeats it")
+
+
+@needs("browser", seconds=8)
+def test_dashboard_widened(lab: Lab) -> None:
+    """A monitor that is added to a service with a label would bring in the whole service. The form asks, and the list shows how criteria combine."""
+    c = lab.coordinator().start()
+    for name, more in (("db", {}), *((f"shop-{env}", {"service": "shop", "labels": {"env": env}}) for env in ("staging", "production"))):
+        c.api.must("POST", f"{V1}/monitors", {"name": name, "heartbeat": "1d", **more})
+    c.api.must("POST", f"{V1}/maintenances", {"services": ["shop"], "labels": {"env": "staging"}, "for": "1h"})
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    visit(browser, "/settings/maintenance?new=1")
+    for label, name in (("Services", "shop"), ("Labels", "env=staging"), ("Monitors", "db")):
+        pick(browser, label, name)
+    press(browser, "Create", "main form")
+    browser.wait_text("dialog", "so it also covers shop-production.")
+    look(browser, "widened")
+    equal(len(c.api.items(f"{V1}/maintenances")), 1, "the windows before the answer")
+    press(browser, "Save anyway", "dialog")
+    for words in ("1 (shop and env=staging)", "3 (db or shop or env=staging)"):
+        browser.wait_text("main tbody", words)

@@ -20,7 +20,7 @@ import { Loading } from '../ui/loading.jsx';
 import { PageHeader } from '../ui/page_header.jsx';
 import { SchemaForm } from './schema_form.jsx';
 import { textAt, useSchemas, writable } from './schemas.js';
-import { selectorsIn, unmatched } from './selector.jsx';
+import { selectorsIn, unmatched, widened } from './selector.jsx';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { ItemOf } from '../operations' */
 /** @import { Role } from '../types' */
@@ -80,9 +80,10 @@ function Editor({ kind, schema, stored }) {
     editable,
     async store(value, latest) {
       const organization = textAt(stored ?? value, 'organization');
-      const known = await ask(
-        unmatched(selectorsIn(schema, editable(value)), selectorsIn(schema, stored && editable(latest ?? stored)), organization),
-      );
+      const now = selectorsIn(schema, editable(value)),
+        before = selectorsIn(schema, stored && editable(latest ?? stored)),
+        others = widened(now, before, organization);
+      const known = [...(await ask(unmatched(now, before, organization), { others })), ...(others.length ? ['match'] : [])];
       if (stored) await kind.confirm?.(value, latest ?? stored);
       const warn = (/** @type {unknown} */ response) => {
         const item = /** @type {T} */ (response);

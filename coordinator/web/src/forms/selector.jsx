@@ -86,16 +86,36 @@ export function selectorsIn(schema, value) {
   );
 }
 
+/** Those of SELECTORS that are not among STORED, and that a change therefore saves. @param {Selector[]} selectors @param {Selector[]} stored */
+function unsaved(selectors, stored) {
+  const key = (/** @type {Selector} */ x) => JSON.stringify([x.organizations, x.monitors, x.services, x.labels, matchOf(x)]);
+  return selectors.filter((x) => !stored.map(key).includes(key(x)));
+}
+
 /**
- * A sentence for each of SELECTORS that matches no monitor. Those among STORED are left out, because this change does not save them.
+ * A sentence for each of SELECTORS that is not stored, and matches no monitor.
  * @param {Selector[]} selectors @param {Selector[]} stored @param {string} [organization]
  */
 export function unmatched(selectors, stored, organization) {
-  const key = (/** @type {Selector} */ x) => JSON.stringify([x.organizations, x.monitors, x.services, x.labels, matchOf(x)]);
-  const sentences = selectors
-    .filter((x) => criteriaOf(x).length > 0 && !stored.map(key).includes(key(x)) && matching(x, organization).length === 0)
+  const sentences = unsaved(selectors, stored)
+    .filter((x) => criteriaOf(x).length > 0 && matching(x, organization).length === 0)
     .map((x) => t('select_unmatched', { criteria: selectorWords(x) }));
   return [...new Set(sentences)];
+}
+
+/**
+ * A sentence for each of SELECTORS whose services and labels no longer narrow each other, which adding a monitor brings about unasked.
+ * @param {Selector[]} selectors @param {Selector[]} stored @param {string} [organization]
+ */
+export function widened(selectors, stored, organization) {
+  return unsaved(selectors, stored).flatMap((x) => {
+    if (!x.monitors?.length || !x.services?.length || !hasLabels(x)) return [];
+    const owner = organization ?? defaultOwner(x),
+      both = { services: x.services, labels: x.labels, organization: x.organization };
+    const meant = new Set([...matching(both, owner), ...matching({ monitors: x.monitors }, owner)]),
+      others = matching(x, organization).filter((m) => !meant.has(m));
+    return others.length ? t('select_widened', { criteria: selectorWords(x), names: abridged(others.map((m) => distinctName(m))) }) : [];
+  });
 }
 
 /** The monitors that SELECTOR matches now. @param {{ selector: Selector, organization?: string }} props */
@@ -121,7 +141,8 @@ function abridged(names, max = NAMED_MAX) {
 /** The criteria of a stored selector, for a cell of a table. @param {Selector} x */
 export function selectorWords(x) {
   const labels = Object.entries(x.labels ?? {}).map((pair) => pair.join('='));
-  return abridged([...(x.monitors ?? []).map(monitorName), ...(x.services ?? []), ...labels], 3) || t('select_all');
+  const criteria = [(x.monitors ?? []).map(monitorName), x.services ?? [], labels].map((names) => abridged(names, 3)).filter(Boolean);
+  return criteria.join(t(matchOf(x) === 'all' ? 'select_and' : 'select_or')) || t('select_all');
 }
 
 /**

@@ -56,6 +56,10 @@ export default {
   select_no_match: 'No monitor matches now.',
   select_question: 'Save a selection without monitors?',
   select_unmatched: 'No monitor matches “{criteria}” now. This has no effect until one does.',
+  select_widened:
+    '“{criteria}” needs only one of these criteria, so it also covers {names}. To avoid that, give the added monitors an entry of their own.',
+  select_and: ' and ',
+  select_or: ' or ',
   select_nothing: 'Choose monitors, services or labels.',
   select_h_services: 'All monitors of these services.',
   select_h_labels: 'The monitors that have all of these labels.',

@@ -55,6 +55,10 @@ export default {
   select_no_match: '現在、該当するモニターはありません。',
   select_question: '該当するモニターがないまま保存しますか？',
   select_unmatched: '現在、「{criteria}」に該当するモニターはありません。該当するモニターができるまで、効果はありません。',
+  select_widened:
+    '「{criteria}」はいずれか 1 つの条件で一致するため、{names} も対象になります。避けるには、追加したモニターを別の項目にしてください。',
+  select_and: ' かつ ',
+  select_or: ' または ',
   select_nothing: 'モニター、サービス、またはラベルを選択してください。',
   select_h_services: 'これらのサービスのすべてのモニター。',
   select_h_labels: 'これらのラベルをすべて持つモニター。',
