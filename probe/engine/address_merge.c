@@ -129,23 +129,45 @@ static void describe_redirects(const struct merge *g, struct result *const *part
 		mem_append(text, "; a redirect leaves %d of them for %.60s", n, host);
 }
 
-/* "192.0.2.12 fails (status 503), as does 192.0.2.13; " */
-static char *describe_failures(const struct merge *g, struct result *const *part)
+/* "192.0.2.12 fails (status 503)" about the part I, whose result is R. */
+static void describe_failure(
+	const struct merge *g, int i, const struct result *r, size_t cause_bytes, char **text)
 {
-	const struct group *failed = &g->failed;
-	const struct result *r = part[failed->index[0]];
 	/* The server that has only redirected must not be blamed. */
 	char *whole = left_for(g, r) != NULL
 			      ? mem_printf("after a redirect to %s: %s", r->address, part_text(r))
 			      : mem_strdup(part_text(r));
-	char *cause = utf8_clean(whole, strlen(whole), CAUSE_MAX_SIZE);
-	char *text = mem_printf("%s fails (%s%s)", label(g, failed->index[0]), cause,
-		strlen(whole) > CAUSE_MAX_SIZE ? "…" : "");
+	char *cause = utf8_clean(whole, strlen(whole), cause_bytes);
+	mem_append(text, "%s fails (%s%s)", label(g, i), cause,
+		strlen(whole) > cause_bytes ? "…" : "");
 	free(cause);
 	free(whole);
-	for (int i = 1; i < failed->n && i < NAMED_MAX; i++) {
-		const char *before = i > 1 ? "" : failed->n > 2 ? "as do " : "as does ";
-		mem_append(&text, ", %s%s", before, label(g, failed->index[i]));
+}
+
+/* "192.0.2.12 fails (status 503), as does 192.0.2.13; ", or each with its cause if they differ. */
+static char *describe_failures(const struct merge *g, struct result *const *part)
+{
+	const struct group *failed = &g->failed;
+	const struct result *first = part[failed->index[0]];
+	const int named = failed->n < NAMED_MAX ? failed->n : NAMED_MAX;
+	char *text = mem_strdup("");
+	bool alike = true;
+
+	for (int i = 1; i < named; i++)
+		alike &= part[failed->index[i]]->reason == first->reason &&
+			 part[failed->index[i]]->status == first->status;
+	const size_t cause_bytes = CAUSE_MAX_SIZE / (size_t)(alike ? 1 : named);
+
+	describe_failure(g, failed->index[0], first, cause_bytes, &text);
+	for (int i = 1; i < named; i++) {
+		const int k = failed->index[i];
+		const char *before = i > 1 || !alike ? "" : failed->n > 2 ? "as do " : "as does ";
+
+		mem_append(&text, ", %s", before);
+		if (alike)
+			mem_append(&text, "%s", label(g, k));
+		else
+			describe_failure(g, k, part[k], cause_bytes, &text);
 	}
 	if (failed->n > NAMED_MAX)
 		mem_append(&text, " and %d more", failed->n - NAMED_MAX);

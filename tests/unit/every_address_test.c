@@ -156,7 +156,7 @@ static void the_addresses_make_one_vote(void **state)
 		{"ut", UNSET, "warning", "addresses.failing", " addresses",
 			"192.0.2.2 fails (timeout); 1 of 2 addresses work"},
 		{"td", UNSET, "down", "http.timeout", " slow",
-			"192.0.2.1 fails (timeout), as does 192.0.2.2; 0 of 2 addresses work"},
+			"192.0.2.1 fails (timeout), 192.0.2.2 fails (status 503); 0 of 2 addresses work"},
 		{"udddd", UNSET, "warning", "addresses.failing", " addresses",
 			"192.0.2.2 fails (status 503), as do 192.0.2.3, 192.0.2.4 and 1 more; 1 of 5 addresses work"},
 		{"suc", UNSET, "warning", "tls.expires_soon", " slow certificate",

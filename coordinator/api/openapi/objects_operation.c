@@ -269,6 +269,7 @@ OBJECT(trial) = {
 	END};
 OBJECT(overview_monitor) = {
 	{"id", "id", NULL}, {"name", "text", NULL}, {"organization", "text", NULL}, {"type", "check_kind", NULL}, {"target", "text", NULL},
+	{"other_hosts?", "integer", "The number of further hosts that it checks."},
 	{"state", "monitor_state", NULL}, {"label", "monitor_label", "Its condition in one word: the state, refined by its cause."},
 	{"since", "time|null", NULL}, {"service?", "text", NULL}, {"labels?", "{text}", NULL},
 	{"failing_regions?", "[text]", "The regions whose newest results fail, if it has several regions."},

@@ -15,6 +15,11 @@ static uint64_t mix(uint64_t hash, uint64_t more)
 	return (hash ^ more) * UINT64_C(0x9e3779b97f4a7c15) + (hash >> 29);
 }
 
+static size_t count_other_hosts(const struct monitor *m)
+{
+	return m->request ? m->request->other_hosts.n : 0;
+}
+
 uint64_t overview_row_hash(const struct overview_row *row)
 {
 	const struct monitor *m = row->m;
@@ -26,6 +31,7 @@ uint64_t overview_row_hash(const struct overview_row *row)
 	hash = mix(hash, hash_text(m->name));
 	hash = mix(hash, hash_text(m->organization));
 	hash = mix(hash, hash_text(m->target));
+	hash = mix(hash, count_other_hosts(m));
 	hash = mix(hash, m->service ? hash_text(m->service) : 0);
 	for (size_t i = 0; i < m->labels.n; i++) {
 		hash = mix(hash, hash_text(m->labels.item[i].name));
@@ -107,6 +113,8 @@ void overview_row_write(const struct overview_row *row, struct buf *out)
 	put_string(out, ",\"organization\":", m->organization);
 	put_string(out, ",\"type\":", check_kind_names[m->type]);
 	put_string(out, ",\"target\":", m->target);
+	if (count_other_hosts(m) > 0)
+		ensure(buf_printf(out, ",\"other_hosts\":%zu", count_other_hosts(m)) == 0);
 	put_string(out, ",\"state\":", monitor_state_names[row->state]);
 	put_string(out, ",\"label\":", monitor_label_names[row->label]);
 	if (row->since_wall_ms == UNSET)

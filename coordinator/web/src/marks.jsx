@@ -63,6 +63,9 @@ export function Opinion({ vote }) {
   );
 }
 
+/** The target of a monitor, and the number N of its other hosts. @param {string} target @param {number} [n] */
+export const withHosts = (target, n) => (n ? t('hosts_more', { target, n }) : target);
+
 /** The name of a region for people. @param {string | null} name */
 export const title = (name) => regions.value.get(name ?? '') ?? name ?? '?';
 

@@ -128,6 +128,7 @@ export default {
   k_undetermined: 'Undetermined',
   k_value: 'Value',
   k_addresses: 'Addresses',
+  hosts_more: '{target} and {n} more {n|host|hosts}',
   k_hosts: 'Hosts',
   k_loss: 'Loss',
   k_flapping: 'Flapping',

@@ -127,6 +127,7 @@ export default {
   k_undetermined: '判定不能',
   k_value: '測定値',
   k_addresses: '一部のアドレス',
+  hosts_more: '{target} ほか {n} ホスト',
   k_hosts: '一部のホスト',
   k_loss: 'パケットロス',
   k_flapping: '不安定',

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """The beginning of an outage in Chromium: the headline, the tab's icon, the bars and the graph."""
 import os
+import re
 
 from kit.api import V1
 from kit.browser import Browser
@@ -127,3 +128,25 @@ def test_dashboard_flapping_outage(lab: Lab) -> None:
             browser.wait_text(part, words)
     check("0 of 3" not in browser.text("main") and "status 200" not in browser.text("main"), f"the alert's page: {browser.text('main')}")
     look(browser, "flapping-outage")
+
+
+@needs("browser", seconds=12)
+def test_dashboard_failing_hosts(lab: Lab) -> None:
+    """With several hosts, the rows count them, each failure has its own cause, and a page has one count of regions."""
+    c = lab.coordinator().start()
+    lab.trio(c)
+    lab.wait_settled(c)
+    site = Site(lab)
+    Site(lab, "second", "127.0.0.2", site.port, "return 503;")
+    lab.monitor(c, "shop", "http", site.url, request={"other_hosts": ["127.0.0.2", "127.0.0.3"]})
+    alert = wait_for(lambda: next(iter(c.alerts(state="open", kind="addresses")), None), "the alert", 60)
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    for part in (".problems", "main tbody:not(.problems tbody)"):
+        browser.wait_text(part, f"{site.url} and 2 more hosts")
+    for page in ("/monitors/shop", f"/alerts/{alert['case']}"):
+        visit(browser, page)
+        browser.wait_text("main", "Timeline" if "alerts" in page else "Availability")
+        browser.wait_run("the present reason", "return document.querySelector('.summary-reason')?.innerText.endsWith('1 of 3 hosts work')")
+        check(re.search(r"127.0.0.2 fails \(.*503.*\), 127.0.0.3 fails \(.*refused", browser.text(".summary-reason")), browser.text(".summary"))
+    look(browser, "failing-hosts")

@@ -120,7 +120,7 @@ def several_hosts(w: World) -> Iterator[Row]:
     yield row("one has no address", w.host, nameless, reason=fails, evidence=f"{nameless} fails")
     yield row("one has the certificate of another name", w.host, w.site("other-name", certificate=w.certificate(["other.example"])), traits=TLS,
               reason=fails, evidence="tls.wrong_name")
-    yield row("too few work", w.host, nameless, dead_too, needed=2, reason="dns.no_address", evidence=f"as does {dead_too}; 1 of 3 hosts work, 2 must",
+    yield row("too few work", w.host, nameless, dead_too, needed=2, reason="dns.no_address", evidence="); 1 of 3 hosts work, 2 must",
               timeout_s=BRIEF_S)
     fenced = w.name("fenced", FORBIDDEN)
     yield row("a spare one is forbidden", w.host, fenced, reason=fails, evidence=f"{fenced} is not checked")

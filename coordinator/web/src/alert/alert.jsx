@@ -5,8 +5,8 @@ import { badgeOf, kindOf, signOf } from '../alerts.jsx';
 import { useLive } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { lang, t } from '../i18n.js';
+import { withHosts } from '../marks.jsx';
 import { Actions } from '../monitor/actions.jsx';
-import { withHosts } from '../monitor/hosts.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
 import { alerts, monitors, ready } from '../store.js';
 import { Badge } from '../ui/badge.jsx';
@@ -42,7 +42,7 @@ function Page({ id }) {
     exists = monitors.value.some((m) => m.id === monitor?.id),
     isRemoved = Boolean(monitor) && ready.value && !exists,
     isLive = !value?.a.closed_at && exists;
-  const live = useLive(async () => (isLive ? get(`/monitors/${monitor?.id}/explain`) : null), [isLive]);
+  const live = useLive(async () => (isLive ? get(`/monitors/${monitor?.id}/explain?lang=${lang.value}`) : null), [isLive, lang.value]);
   useSeats(value?.a.quorum?.seats);
   if (!value)
     return (
@@ -59,7 +59,7 @@ function Page({ id }) {
     await load(id).then(replace, () => {}); // the next poll repeats it
   };
   const sendComment = async () => reload(true, await send('POST', `/alerts/${a.case}/comment`, { comment }));
-  const target = monitor && monitor.type !== 'heartbeat' && withHosts(monitor.target, monitor.other_hosts),
+  const target = monitor && monitor.type !== 'heartbeat' && withHosts(monitor.target, monitor.other_hosts?.length),
     about = [kindOf(a), isNamed(a.organization) && organizationTitle(a.organization), target];
   return (
     <div class="monitor">

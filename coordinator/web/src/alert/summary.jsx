@@ -124,6 +124,10 @@ function whereOf(a, present) {
   return placeWords(affected, all);
 }
 
+/** The reason of an alert about some hosts has those hosts and the count of regions from its opening. @param {Alert} a @param {Vote[]} [present] */
+const presentReason = (a, present) =>
+  (a.kind === 'addresses' && !a.closed_at && present?.find((v) => isFailing(v) && v.reason === 'addresses.failing')?.detail) || reasonOf(a);
+
 /** @param {{ a: Alert }} props */
 function Handling({ a }) {
   if (a.closed_at) return a.closed_by ? <Badge>{t('t_closed_by', { who: authorOf(a, a.closed_by) })}</Badge> : null;
@@ -167,7 +171,7 @@ export function AlertSummary({ a, votes, regions, memo, linked, brief }) {
       }
     >
       <p class="summary-reason">
-        <bdi>{failure?.detail ?? reasonOf(a)}</bdi>
+        <bdi>{failure?.detail ?? presentReason(a, votes)}</bdi>
       </p>
       {failure?.detail && (
         <p>

@@ -3,7 +3,7 @@
 import { computed, signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 import { lang, low, number, t, withAllWords } from '../i18n.js';
-import { says } from '../marks.jsx';
+import { says, withHosts } from '../marks.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
 import { regionNames } from '../regions/names.js';
 import { alerted, alerts, incidents, monitors, seatsOf, votes } from '../store.js';
@@ -70,7 +70,7 @@ function ofMonitor(m) {
       label: labelText(m.label, seatsOf(m.id)),
       name: marked(m, m.name),
       href: `/monitors/${m.id}`,
-      note: noteOf(m.organization, m.service, m.type === 'heartbeat' ? '' : m.target),
+      note: noteOf(m.organization, m.service, m.type === 'heartbeat' ? '' : withHosts(m.target, m.other_hosts)),
       reason: reason || (open[0] ? reasonText(partialOutageOf(m) ?? open[0]) : ''),
       since,
       ...evidence,

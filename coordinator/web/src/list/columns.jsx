@@ -3,7 +3,7 @@
 import { present } from '../api.js';
 import { labelRank, labelState, labelText } from '../home/label.js';
 import { day, number, t } from '../i18n.js';
-import { title } from '../marks.jsx';
+import { title, withHosts } from '../marks.jsx';
 import { organizationTitle } from '../organizations.js';
 import { RegionCell, RegionSummary, responseText } from '../regions/result.jsx';
 import { Badge } from '../ui/badge.jsx';
@@ -34,7 +34,7 @@ const name = (m) => (
     <a href={`/monitors/${m.id}`} dir="auto">
       {m.name}
     </a>
-    <small dir="auto">{m.target}</small>
+    <small dir="auto">{withHosts(m.target, m.other_hosts)}</small>
   </>
 );
 

@@ -10,9 +10,6 @@ import { Panel } from '../ui/panel.jsx';
 
 const WORST_FIRST = ['down', 'warning', 'none', 'up'];
 
-/** The target of a monitor, and the number of its other hosts. @param {string} target @param {string[] | null} [others] */
-export const withHosts = (target, others) => (others?.length ? t('hosts_more', { target, n: others.length }) : target);
-
 /** @param {{ host: string, seen: Witness[] }} props */
 function Host({ host, seen }) {
   const all = seen.flatMap(({ region, addresses }) => (addresses ?? []).filter((f) => f.host === host).map((f) => ({ ...f, region })));

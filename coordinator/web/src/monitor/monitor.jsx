@@ -10,6 +10,7 @@ import { Outages } from '../history/outages.jsx';
 import { Runs } from '../history/runs.jsx';
 import { labelState, labelText } from '../home/label.js';
 import { lang, t } from '../i18n.js';
+import { withHosts } from '../marks.jsx';
 import { isNamed, organizationTitle } from '../organizations.js';
 import { RegionalOutages } from '../regions/outages.jsx';
 import { isPhone } from '../list/layout.js';
@@ -21,7 +22,7 @@ import { PageHeader } from '../ui/page_header.jsx';
 import { Panel } from '../ui/panel.jsx';
 import { Actions } from './actions.jsx';
 import { Details } from './details.jsx';
-import { Hosts, withHosts } from './hosts.jsx';
+import { Hosts } from './hosts.jsx';
 import { Regions } from './regions.jsx';
 import { MissingMonitor } from './removed.jsx';
 import { Dispute, Silences, StateSummary, Waking, Weaknesses, isTroubled } from './state.jsx';
@@ -90,7 +91,7 @@ function Page({ id, onMissing }) {
             {labelText(e.label)}
           </Badge>
         }
-        description={<bdi>{m.type === 'heartbeat' ? t('l_type_heartbeat') : withHosts(m.target, m.request?.other_hosts)}</bdi>}
+        description={<bdi>{m.type === 'heartbeat' ? t('l_type_heartbeat') : withHosts(m.target, m.request?.other_hosts?.length)}</bdi>}
         back={
           isNamed(organization)
             ? { href: `/?org=${encodeURIComponent(organization)}`, text: organizationTitle(organization) }

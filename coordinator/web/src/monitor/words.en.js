@@ -20,7 +20,6 @@ export default {
   monitor_schedule: 'Schedule',
   monitor_service: 'Service',
   hosts: 'Hosts',
-  hosts_more: '{target} and {n} more {n|host|hosts}',
   hosts_only_from: 'only from {regions}',
   hosts_redirects: 'Only redirects to another server',
   monitor_source: 'Applied from',

@@ -20,7 +20,6 @@ export default {
   monitor_schedule: 'スケジュール',
   monitor_service: 'サービス',
   hosts: 'ホスト',
-  hosts_more: '{target} ほか {n} ホスト',
   hosts_only_from: '{regions} からのみ',
   hosts_redirects: '別のサーバーへリダイレクトしています',
   monitor_source: '適用元',
