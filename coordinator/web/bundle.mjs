@@ -11,6 +11,7 @@ export default Object.fromEntries(${JSON.stringify(Object.keys(words).join('|'))
 export const laterWords = async (folder, language) => ({
   ...(await readWords(resolve(folder, 'editor'), language)),
   ...(await readWords(resolve(folder, 'reports'), language)),
+  ...(await readWords(resolve(folder, 'settings'), language)),
   ...(await readWords(resolve(folder, 'statuspages'), language)),
 });
 

@@ -280,6 +280,7 @@ export default {
   check_saw: 'Current results by region',
   edit: 'Edit',
   save: 'Save',
+  secret_title: 'Secrets',
   saved: 'Saved.',
   at_once: 'at once',
   told_after: 'after {time}',

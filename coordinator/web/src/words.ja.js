@@ -279,6 +279,7 @@ export default {
   check_saw: '現在の各リージョンの結果',
   edit: '編集',
   save: '保存',
+  secret_title: 'シークレット',
   saved: '保存しました。',
   at_once: 'すぐに',
   told_after: '{time}後',

@@ -19,7 +19,6 @@ export default {
   'h_maintenance.at': 'When each window begins, such as 02:00.',
   'h_maintenance.zone': 'Of the time of day. Empty: unchanged, or that of the organization.',
   'h_maintenance.to': 'The end, in place of a duration. With repetition: no window begins later.',
-  secret_title: 'Secrets',
   secret_new: 'New secret',
   secret_about: 'Passwords, tokens and URLs that monitors and channels refer to by name. Their values cannot be read.',
   secret_replace: 'Replace the value',

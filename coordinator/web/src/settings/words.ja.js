@@ -19,7 +19,6 @@ export default {
   'h_maintenance.at': '毎回の開始時刻。例：02:00。',
   'h_maintenance.zone': '開始時刻のタイムゾーン。空欄の場合は現在の設定、または組織のタイムゾーンです。',
   'h_maintenance.to': '期間の代わりに指定する終了時刻です。繰り返す場合は、これ以降は開始しません。',
-  secret_title: 'シークレット',
   secret_new: 'シークレットを作成',
   secret_about: 'モニターやチャネルが名前で参照するパスワード、トークン、URL です。値は読み出せません。',
   secret_replace: '値を置き換える',
