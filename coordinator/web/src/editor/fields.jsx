@@ -86,6 +86,14 @@ function withType(schema, monitor, type, aside) {
   return next;
 }
 
+/** The number of working hosts is refused without other hosts, so it waits in ASIDE while their list is empty. @param {EditedMonitor} next @param {EditedMonitor} previous @param {Map<string, unknown>} aside */
+function withHostCount(next, previous, aside) {
+  const hasHosts = Boolean(valueAt(next, HOSTS));
+  if (hasHosts === Boolean(valueAt(previous, HOSTS))) return next;
+  if (!hasHosts) aside.set(WORKING_HOSTS, valueAt(next, WORKING_HOSTS));
+  return withOption(next, WORKING_HOSTS, hasHosts ? (valueAt(next, WORKING_HOSTS) ?? aside.get(WORKING_HOSTS)) : undefined);
+}
+
 /** @param {ControlProps} props */
 function ResponseTime({ schema, value, write, error }) {
   const ms = (/** @type {unknown} */ x) => (/^[\d.]+[a-z]+$/.test(String(x)) ? milliseconds(String(x), 0) : x);
@@ -151,6 +159,7 @@ export function MonitorFields({ schema: builtIn, value, write: store, refusal, s
     // Removing the last step turns the dialogue off. Only removing the option restores its default.
     if (next.type === type && added.has(DIALOGUE) && valueAt(value, DIALOGUE) && !valueAt(next, DIALOGUE))
       next = withOption(next, DIALOGUE, []);
+    if (next.type === type) next = withHostCount(next, value, aside);
     if (valueAt(next, COOKIES) !== valueAt(value, COOKIES)) hadCookies.current = false;
     else if (impliesCookies(value) && (valueAt(value, COOKIES) ?? cookiesByDefault) === undefined) hadCookies.current = true;
     const states = valueAt(next, FOLLOW) && !impliesCookies(next) ? true : undefined;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // What users of Uptime Kuma type into the option search: the labels of its monitor form in English and Japanese, and their usual short
-// forms. The options agree with what `quorate import uptime-kuma` makes of these fields.
+// forms. The options agree with what `quorate import uptime-kuma` makes of these fields. A few rows are everyday words for an option.
 
 /**
  * The words lead to the first of OPTIONS that the monitor's type has. HINT, a key of the catalogue, says how the job is done here; it
@@ -11,6 +11,7 @@
 export const SYNONYMS = [
   { words: 'Friendly Name|モニター表示名', options: ['name'] },
   { words: 'URL|Hostname|Port|ホスト名|ポート', options: ['target'] },
+  { words: 'Servers|Several servers|Backup server|Failover|サーバー|複数のサーバー|予備サーバー|フェイルオーバー', options: ['request.other_hosts'] },
   { words: 'Monitor Type|監視タイプ', options: ['type'], hint: 'how_type' },
   { words: 'Heartbeat Interval|Heartbeat|監視間隔', options: ['interval'] },
   { words: 'Request Timeout|Global Timeout|Per-Ping Timeout|リクエストタイムアウト|グローバルタイムアウト|Pingごとのタイムアウト', options: ['timeout'] },

@@ -11,6 +11,7 @@ import { Control, Group, Pairs } from './controls.jsx';
 import { describe } from './help.js';
 import { NameField } from './name_field.jsx';
 import {
+  HOST_LIST,
   TIME_OF_DAY,
   exists,
   formOf,
@@ -72,6 +73,13 @@ function withZone({ schema, value }, changed, organization) {
   );
 }
 
+/** The format of the member KEY of PARENT, where the schema has none. @param {Schema} parent @param {string} key */
+function impliedFormat({ properties = {} }, key) {
+  if (key.endsWith('hosts') && properties[key].type === 'array') return HOST_LIST;
+  // Schedules of all kinds have a time of day `at` beside their zone.
+  return key === 'at' && properties.zone ? TIME_OF_DAY : undefined;
+}
+
 /** The member KEY of PARENT; null if the form does not have it. @param {Context} c @param {Node} parent @param {string} key @returns {Node | null} */
 function memberOf(c, parent, key) {
   const schema = parent.schema.properties?.[key],
@@ -81,8 +89,8 @@ function memberOf(c, parent, key) {
   const empty = parent.schema['x-forms']?.[key] ? '' : undefined;
   const write = (/** @type {unknown} */ value) =>
     parent.write(withZone(parent, withValue(parent.value, [key], value ?? empty), c.organization));
-  // Schedules of all kinds have a time of day `at` beside their zone.
-  const described = key === 'at' && parent.schema.properties?.zone ? { ...schema, format: TIME_OF_DAY } : schema;
+  const format = impliedFormat(parent.schema, key),
+    described = format ? { ...schema, format } : schema;
   return { schema: described, name, write, value: memberIn(parent.value, key), path: join(parent.path, key) };
 }
 

@@ -98,6 +98,8 @@ export function toText(schema, value) {
 
 /** The format of a time such as 09:00. That of JSON Schema, `time`, has seconds and a zone. */
 export const TIME_OF_DAY = 'time-of-day';
+/** The format of a list of hosts. None contains a comma or a space, so these separate them as a new line does. */
+export const HOST_LIST = 'host-list';
 
 /** Whether SCHEMA takes any text, which then has to stay as it was typed. @param {Schema} schema @returns {boolean} */
 const acceptsAnyText = (schema) =>
@@ -116,6 +118,7 @@ export function fromText(schema, typed) {
   if (text === '') return undefined;
   if (schema.format === 'date-time') return new Date(text).toISOString();
   if (schema.type === 'string') return text;
+  if (schema.format === HOST_LIST) return text.match(/[^\s,;、，]+/g) ?? undefined;
   if (schema.type === 'array' && schema.items?.type === 'string') return text.split('\n').filter((line) => line.trim());
   const list = schema.oneOf?.find((s) => s.type === 'array');
   if (list && text.includes(',')) return text.split(',').flatMap((item) => fromText(schema, item.trim()) ?? []);
