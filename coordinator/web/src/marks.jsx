@@ -66,8 +66,8 @@ export function Opinion({ vote }) {
 /** The target of a monitor, and the number N of its other hosts. @param {string} target @param {number} [n] */
 export const withHosts = (target, n) => (n ? t('hosts_more', { target, n }) : target);
 
-/** The name of a region for people. @param {string | null} name */
-export const title = (name) => regions.value.get(name ?? '') ?? name ?? '?';
+/** The name of a region for people. That of a removed probe is not known. @param {string | null} name */
+export const title = (name) => regions.value.get(name ?? '') ?? name ?? t('region_of_removed');
 
 /**
  * What was seen, in words. Japanese ones have no numbers: the status is added.

@@ -130,6 +130,7 @@ export default {
   k_addresses: 'Addresses',
   hosts_more: '{target} and {n} more {n|host|hosts}',
   k_hosts: 'Hosts',
+  region_of_removed: 'Removed probe',
   k_loss: 'Loss',
   k_flapping: 'Flapping',
   k_objective: 'Error budget',

@@ -129,6 +129,7 @@ export default {
   k_addresses: '一部のアドレス',
   hosts_more: '{target} ほか {n} ホスト',
   k_hosts: '一部のホスト',
+  region_of_removed: '削除されたプローブ',
   k_loss: 'パケットロス',
   k_flapping: '不安定',
   k_objective: 'エラーバジェット',

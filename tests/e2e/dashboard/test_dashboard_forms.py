@@ -27,3 +27,23 @@ def test_dashboard_other_hosts(lab: Lab) -> None:
         press(browser, "Save", ".outcome")
         browser.wait_text(".outcome", "Saved.")
         equal(hosts(), expected, f"the hosts after {typed!r}")
+
+
+@needs("browser", seconds=8)
+def test_dashboard_probe_names(lab: Lab) -> None:
+    """The second probe of a region gets a free name, and a removed probe leaves no nameless region on a monitor's page."""
+    c, browser = start(lab)
+    lab.trio(c)
+    lab.monitor(c, "shop", "tcp", "127.0.0.1:9")
+    first = c.api.items(f"{V1}/probes")[0]
+    wait_for(lambda: any(r["probe"] == first["name"] for r in c.api.must("GET", f"{V1}/monitors/shop/results")["items"]), "its result", 60)
+    c.api.must("DELETE", f"{V1}/probes/{first['name']}")
+    visit(browser, "/monitors/shop")
+    browser.wait_run("the regions", "return document.querySelectorAll('table.regions tbody tr').length >= 2")
+    equal(browser.run("return document.querySelectorAll('table.regions tbody tr').length"), 2, "the rows of regions")
+    visit(browser, "/probes")
+    for name in ("lima-1", "lima-2"):
+        fill(browser, "Region", "lima")
+        browser.wait_text("main form", name)
+        press(browser, "Add a probe", "main form")
+        browser.wait_run(f"the probe {name}", "return [...document.querySelectorAll('.joining')].some((x) => x.innerText.includes(arguments[0]))", name)

@@ -45,13 +45,14 @@ function turnsOf(results, { interval, timeout, now, revision }) {
 
 /**
  * One row for each region. Turn 0 is the present one; where a turn has several results, the worst stands for it. A region whose last
- * result is older than one turn and the timeout has begun to be silent: its row begins with empty turns.
+ * result is older than one turn and the timeout has begun to be silent: its row begins with empty turns. The results of a removed probe
+ * have no region, and get no row.
  * @param {Result[]} results newest first @param {Timing} timing
  */
 export const turnsByRegion = (results, timing) =>
-  [...new Set(results.map((r) => r.region))]
+  [...new Set(results.flatMap((r) => r.region ?? []))]
     .map((region) => ({
-      region: region ?? '?',
+      region,
       turns: turnsOf(
         results.filter((r) => r.region === region),
         timing,

@@ -39,6 +39,13 @@ export function Joining({ probe: { name, token, join, heard_at: before } }) {
   );
 }
 
+/** @param {string} region @param {string[]} taken */
+function firstFreeName(region, taken) {
+  let n = 1;
+  while (taken.includes(`${region}-${n}`)) n++;
+  return `${region}-${n}`;
+}
+
 export function AddProbe() {
   const [typedName, writeName] = useState(''),
     [typedRegion, writeRegion] = useState(''),
@@ -51,6 +58,7 @@ export function AddProbe() {
   // A typed identifier that is in use gets an error, because the user may mean that probe.
   const taken = probes.value.map((probe) => probe.name).filter((other) => other !== typedName),
     name = typedName && identifierOf(typedName, { fallback: region || 'probe', taken });
+  const proposed = firstFreeName(region || 'tokyo', taken);
   const voting = new Set([...probes.value.filter((probe) => !probe.organization).map((probe) => probe.region), region].filter(Boolean));
   const create = async () => {
     const isNew = await get(`/regions/${encodeURIComponent(region)}`).then(
@@ -62,7 +70,7 @@ export function AddProbe() {
         for (const mistake of refused.mistakes) mistake.path = 'region';
         throw refused;
       });
-    const probe = await send('POST', '/probes', { name: name || `${region}-1`, region }).catch(async (refused) => {
+    const probe = await send('POST', '/probes', { name: name || proposed, region }).catch(async (refused) => {
       if (isNew) await send('DELETE', `/regions/${encodeURIComponent(region)}`);
       throw refused;
     });
@@ -92,7 +100,7 @@ export function AddProbe() {
         )}
         <Field
           label={t('f_name')}
-          hint={name === typedName ? t('probe_name_hint', { name: `${region || 'tokyo'}-1` }) : t('name_saved_as', { name })}
+          hint={name === typedName ? t('probe_name_hint', { name: proposed }) : t('name_saved_as', { name })}
           value={typedName}
           write={writeName}
           error={refusal.say('name')}
