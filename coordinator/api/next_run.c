@@ -12,7 +12,7 @@
 struct schedule_draft {
 	char *organization, *zone, *schedule, *at;
 	struct strings every;
-	int64_t for_ms;
+	int64_t for_ms, from_wall_ms;
 };
 
 // clang-format off
@@ -27,6 +27,7 @@ static const struct field fields[] = {
 	 .doc = "Of a recurring period: the days on which it begins."},
 	{.name = "at", .type = FIELD_STRING, .offset = OF(at), .min = 1, .max = 5, .doc = "With every: the time of day, such as 18:00."},
 	{.name = "for", .type = FIELD_DURATION, .offset = OF(for_ms), .min = 1000, .max = RECURRENCE_FOR_MAX_MS, .doc = "With every: how long it lasts."},
+	{.name = "from", .type = FIELD_TIME, .offset = OF(from_wall_ms), .doc = "With every: no period begins earlier."},
 };
 const struct schema schedule_draft_schema = {.name = "schedule_draft", .fields = fields, .n_fields = ARRAY_LEN(fields),
 	.size_bytes = sizeof(struct schedule_draft)};
@@ -57,7 +58,7 @@ static bool next_period(const struct schedule_draft *d, const char *zone, struct
 		.minute = d->at ? recurrence_minute(d->at) : -1,
 		.for_ms = d->for_ms,
 		.zone = zone,
-		.from_wall_ms = -1,
+		.from_wall_ms = d->from_wall_ms,
 		.to_wall_ms = -1};
 	struct window found;
 

@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: MIT
 """What forms accept, propose and say, in cases that are easy to get wrong."""
+import datetime
+
 from kit.api import V1
-from kit.browser import fill, press
-from kit.dashboard import definition, start, visit
+from kit.browser import Browser, confirm, fill, press
+from kit.clocks import noon_of
+from kit.dashboard import definition, log_in, look, start, visit
 from lab import Lab, equal, wait_for
 from needs import needs
 
@@ -47,3 +50,21 @@ def test_dashboard_probe_names(lab: Lab) -> None:
         browser.wait_text("main form", name)
         press(browser, "Add a probe", "main form")
         browser.wait_run(f"the probe {name}", "return [...document.querySelectorAll('.joining')].some((x) => x.innerText.includes(arguments[0]))", name)
+
+
+@needs("browser", seconds=5)
+def test_dashboard_ended_window(lab: Lab) -> None:
+    """The form of a weekly window shows its days, and does not call a window current that was ended."""
+    c = lab.coordinator(prefix=noon_of(lab, datetime.date(2027, 1, 15)).prefix).start()
+    window = c.api.must("POST", f"{V1}/maintenances", {"organization": "default", "every": ["friday"], "at": "11:00", "for": "3h", "zone": "UTC"})["id"]
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    visit(browser, f"/settings/maintenance?edit={window}")
+    browser.wait_text(".next-run", "In effect until")
+    visit(browser, "/settings/maintenance")
+    confirm(browser, "End now")
+    wait_for(lambda: not c.api.must("GET", f"{V1}/maintenances/{window}")["on"], "the end")
+    visit(browser, f"/settings/maintenance?edit={window}")
+    browser.wait_text(".next-run", "22 Jan")
+    browser.wait_text("main form details[open]", "Fri")
+    look(browser, "ended-window")

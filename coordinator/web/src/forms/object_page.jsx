@@ -36,7 +36,7 @@ import { selectorsIn, unmatched, widened } from './selector.jsx';
  *   heads: string[], row: (item: T) => ComponentChildren[], id?: (item: T) => string, role?: Role, fresh?: object, fixed?: boolean,
  *   named?: import('./identifier.js').Naming, createByPut?: boolean, actions?: (item: T, reload: () => void) => ComponentChildren,
  *   edited?: (item: T) => T, created?: (response: T) => void, beside?: (value: T, stored: T | null) => ComponentChildren,
- *   below?: (value: T) => ComponentChildren, adjust?: (next: T, previous: T) => T, fallback?: (value: T) => string,
+ *   below?: (value: T, stored: T | null) => ComponentChildren, adjust?: (next: T, previous: T) => T, fallback?: (value: T) => string,
  *   confirm?: (value: T, stored: T) => Promise<unknown>, loss?: string }} KindOf
  *   LOSS: the key of a text about what a removal deletes too. The request then confirms that.
  *   HEADING: that of the form for a stored object.
@@ -108,7 +108,7 @@ function Editor({ kind, schema, stored }) {
       <EditorFrame draft={draft} button={t(stored ? 'save' : 'make')} back={listAddress()}>
         <SourceNotice source={stored?.source} />
         <SchemaForm {...{ first, parts, omit, controls, naming, words, value, write, refusal }} schema={kind.schema} />
-        {kind.below?.(value)}
+        {kind.below?.(value, stored)}
       </EditorFrame>
       {kind.beside && <div class="beside">{kind.beside(value, stored)}</div>}
     </div>

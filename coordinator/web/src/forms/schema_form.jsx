@@ -258,10 +258,12 @@ export function SchemaForm({ schema: wanted, value, write, first, parts = {}, ..
     taken: [...front, ...Object.values(parts).flat()],
   };
   const root = { schema, value, write: (/** @type {unknown} */ x) => write(/** @type {T} */ (x ?? {})), name: '', path: options.at ?? '' };
-  /** @param {string} title @param {ComponentChildren[]} fields */
-  const fold = (title, fields) =>
+  /** @param {string} name */
+  const isFilled = (name) => [memberIn(value, name) ?? []].flat().some((x) => x && x !== schema.properties?.[name]?.default);
+  /** @param {string} title @param {ComponentChildren[]} fields @param {boolean} [open] */
+  const fold = (title, fields, open) =>
     fields.some(Boolean) && (
-      <Fold key={title} title={t(title)} refusal={c.refusal}>
+      <Fold key={title} title={t(title)} refusal={c.refusal} open={open}>
         {fields}
       </Fold>
     );
@@ -273,6 +275,7 @@ export function SchemaForm({ schema: wanted, value, write, first, parts = {}, ..
         fold(
           title,
           names.map((name) => !front.includes(name) && fieldAt(c, root, name, true)),
+          names.some((name) => !front.includes(name) && isFilled(name)),
         ),
       )}
       {fold('form_more', members(c, root))}

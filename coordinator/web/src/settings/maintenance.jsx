@@ -68,8 +68,8 @@ const MAINTENANCE = {
       ),
     zone: (props) => <InheritedZone {...props} organization={zoneOwner(props.organization)} />,
   },
-  below: ({ organization, every, at, zone, from, for: length }) =>
-    !from && <NextRun of={{ organization: zoneOwner(organization), every, at, zone, for: length }} />,
+  below: ({ organization, every, at, zone, from, for: length }, stored) =>
+    !from && <NextRun of={{ organization: zoneOwner(organization), every, at, zone, for: length, from: stored?.ended_at }} />,
   heads: ['quiet_why', 'from', 'until', 'plan_repeat', 'monitors'],
   row: (m) => [
     m.reason ?? t('plan_no_reason'),
