@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """The dashboard with responses that it cannot use."""
 from kit.browser import Browser, navigate
-from kit.dashboard import log_in, look
+from kit.dashboard import log_in, look, start, visit
 from lab import Lab, check, equal
 from needs import needs
 
@@ -37,3 +37,17 @@ def test_dashboard_failures(lab: Lab) -> None:
     check(any("TypeError" in message for message in browser.messages()), "the console has the error")
     look(browser, "failed")
     open_regions(None, "osaka")
+
+
+@needs("browser", seconds=5)
+def test_dashboard_loading_lists(lab: Lab) -> None:
+    """A list whose response has not arrived does not claim to be empty."""
+    c, browser = start(lab)
+    c.api.must("PUT", "/api/v1/status-pages/shop", {"components": [{"name": "Shop", "services": ["shop"]}]})
+    browser.run("""const real = fetch;
+        window.fetch = (url, options) => (/\\/(subscribers|keys)\\b/.test(url) ? new Promise(() => {}) : real(url, options))""")
+    for page, part, untrue in (("/settings/status-pages?page=shop", "[aria-labelledby=sp-subscribers]", "(0)"), ("/settings/people", ".team", "Nobody yet")):
+        visit(browser, page)
+        browser.wait_run(f"the list of {page}", "return document.querySelector(arguments[0])", part)
+        check(untrue not in browser.text(part), f"{page} says {untrue}")
+        check(browser.run("return Boolean(document.querySelector(arguments[0] + ' [role=progressbar]'))", part), f"{page} is loading")

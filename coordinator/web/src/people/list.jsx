@@ -26,7 +26,7 @@ export function useRefreshed(load, input) {
 export function useAccess(receivers) {
   const load = async () => (may('admin') ? Promise.all([getAll('/keys'), getAll('/invitations')]) : null);
   const { value, error, refresh } = useRefreshed(load, receivers);
-  return { keys: value?.[0] ?? [], invitations: value?.[1] ?? [], error, refresh };
+  return { keys: value?.[0] ?? [], invitations: value?.[1] ?? [], isLoading: may('admin') && !value && !error, error, refresh };
 }
 
 /** @typedef {ReturnType<typeof useAccess>} Access */

@@ -14,6 +14,7 @@ import { Do, Table } from '../ui/parts.jsx';
 import { where } from '../place.js';
 import { Badge } from '../ui/badge.jsx';
 import { Empty } from '../ui/empty.jsx';
+import { Loading } from '../ui/loading.jsx';
 import { Menu } from '../ui/menu.jsx';
 import { confirm, toast } from '../ui/messages.js';
 import { InviteDialog, firstAccess } from './invitations.jsx';
@@ -167,7 +168,11 @@ export function Team({ receivers, reload, access }) {
     <div class="team">
       <Problem error={access.error} />
       {rows.length === 0 ? (
-        <Empty icon={Users} text={t('contact_none')} />
+        access.isLoading ? (
+          <Loading />
+        ) : (
+          !access.error && <Empty icon={Users} text={t('contact_none')} />
+        )
       ) : (
         <Table items={rows} heads={['f_name', ...(may('admin') ? ['role'] : []), 'contact_ways']} id={(row) => row.id} row={cells} />
       )}

@@ -27,9 +27,10 @@ function Subscribers({ id, page }) {
   /** @param {Subscriber} s */
   const remove = (s) => send('DELETE', `/status-pages/${id}/subscribers/${s.id}`).then(() => setVersion((n) => n + 1));
   return (
-    <Panel id="sp-subscribers" title={t('sp_subscribers', { n: items.length })}>
+    <Panel id="sp-subscribers" title={t('sp_subscribers', { n: value ? items.length : '…' })}>
       <Problem error={error} />
       <p class="quiet">{page.email_channel === 'sender:email' ? t('sp_sender') : through}</p>
+      {!value && !error && <Loading rows={1} />}
       {items.length > 0 && (
         <Table
           items={items}
