@@ -51,6 +51,25 @@ static void read_cursor(const char *text, struct dead_filter *f)
 	}
 }
 
+/* Adds to each of LETTERS the monitor and the case that its body shows. Returns LETTERS. */
+static json_t *with_alerts(json_t *letters)
+{
+	json_t *letter;
+	size_t i;
+
+	json_array_foreach (letters, i, letter) {
+		json_t *body = json_loads(member_text_or_empty(letter, "body"), 0, nullptr),
+		       *alert = json_object_get(body, "data");
+
+		json_object_update_new(letter,
+			json_pack("{s:s*, s:s*}", "monitor",
+				member_text(json_object_get(alert, "monitor"), "name"), "case",
+				member_text(alert, "case")));
+		json_decref(body);
+	}
+	return letters;
+}
+
 /* The answer has one dead letter more than was asked for, if there is a next page. */
 static void dead_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
@@ -67,7 +86,7 @@ static void dead_cb(void *arg, enum store_error error UNUSED, const json_t *list
 			json_array_append_new(items, letter_json(r, letter));
 	if (json_array_size(list) > limit)
 		cursor = cursor_of(json_array_get(list, limit - 1));
-	reply_list(r, items, cursor);
+	reply_list(r, person_names_of_channels(r, with_alerts(items)), cursor);
 	free(cursor);
 }
 

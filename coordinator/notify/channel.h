@@ -92,6 +92,8 @@ struct outgoing {
 		*receipts; /* of the attempts before; NULL: none; borrowed until start returned */
 	const char *error; /* of the previous attempt; NULL: none; borrowed until start returned */
 	bool one_way;      /* the coordinator has no API, so the receiver cannot call back */
+	/* Its receipts may name secret addresses, because they are not stored, and only those who may list these read them. */
+	bool is_test;
 };
 
 struct delivery; /* one attempt with one message; each type has a struct of its own */

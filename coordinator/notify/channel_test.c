@@ -114,8 +114,10 @@ static struct delivery *start_step(struct trial *t, const struct channel *c)
 		return NULL;
 	struct id event = id_new();
 	char *key = message_key(id_format(&event, id), t->channel);
-	struct outgoing out = {
-		.key = key, .message = make_body(t), .timeout_ms = c->conf->timeout_ms};
+	struct outgoing out = {.key = key,
+		.message = make_body(t),
+		.timeout_ms = c->conf->timeout_ms,
+		.is_test = true};
 	struct delivery *d = c->type->start(c->state, &out, on_step_done, t);
 	ensure(d || t->step == TRIAL_ENDING); /* every audience may see a test */
 	json_decref(out.message);

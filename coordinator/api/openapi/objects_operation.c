@@ -37,6 +37,10 @@ OBJECT(delivery) = {
 OBJECT(deadletter) = {
 	{"sequence", "integer", NULL},
 	{"channel", "text", NULL},
+	{"title?", "text", "The title of the channel."},
+	{"person?", "reached_person", "The one person whom the channel reaches."},
+	{"monitor?", "text", "The name of the monitor of its alert."},
+	{"case?", "text", "Of its alert."},
 	{"key", "text", "Its webhook-id."},
 	{"body", "text", "What is sent, as JSON text."},
 	{"created_at", "time", NULL},

@@ -405,7 +405,7 @@ static struct delivery *email_start(
 {
 	struct email *e = state;
 	struct recipients to;
-	recipients_init(&to, &e->to, e->tools.policy != NULL, m->receipts);
+	recipients_init(&to, &e->to, e->tools.policy != NULL && !m->is_test, m->receipts);
 	/* The recipient that was waiting may have been removed from the channel. */
 	bool nobody = m->receipts && recipients_count(&to, RECIPIENT_WAITING) == 0;
 	char *mail = nobody ? NULL : compose(e->options, m);

@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: MIT
 """What forms accept, propose and say, in cases that are easy to get wrong."""
 import datetime
+import socketserver
+import threading
 
-from kit.api import V1
+from kit.api import V1, open_alert
 from kit.browser import Browser, confirm, fill, press
 from kit.clocks import noon_of
 from kit.dashboard import definition, log_in, look, start, visit
+from kit.showcase import Server
 from lab import Lab, equal, wait_for
 from needs import needs
 
@@ -68,3 +71,41 @@ def test_dashboard_ended_window(lab: Lab) -> None:
     browser.wait_text(".next-run", "22 Jan")
     browser.wait_text("main form details[open]", "Fri")
     look(browser, "ended-window")
+
+
+class PickySmtp(socketserver.StreamRequestHandler):
+    """Rejects the mailbox gone@."""
+
+    def handle(self) -> None:
+        self.wfile.write(b"220 ready\r\n")
+        for line in self.rfile:
+            if line.startswith(b"DATA"):
+                self.wfile.write(b"354 go on\r\n")
+                any(part == b".\r\n" for part in self.rfile)
+            self.wfile.write(b"550 5.1.1 no such user\r\n" if b"<gone@" in line else b"250 ok\r\n")
+
+
+@needs("browser", seconds=8)
+def test_dashboard_rejected_mail(lab: Lab) -> None:
+    """The test of a channel names the address that is rejected, and an undelivered notification names its person, monitor and case."""
+    smtp = Server(("127.0.0.1", 0), PickySmtp)
+    threading.Thread(target=smtp.serve_forever, daemon=True).start()
+    lab.closers.append(smtp.shutdown)
+    port = smtp.server_address[1]
+    c = lab.coordinator(receivers={"allow": ["127.0.0.0/8"], "ports": [port]}).start()
+    for name in ("anna", "gone"):
+        c.api.must("PUT", f"{V1}/secrets/{name}", {"value": f"{name}@example.test"})
+    c.api.must("PUT", f"{V1}/receivers/default", {
+        "senders": [{"name": "email", "server": f"127.0.0.1:{port}", "tls": "none", "from": "alerts@example.test"}],
+        "channels": [{"name": "team", "email": [{"secret": "anna"}, {"secret": "gone"}]}],
+        "people": [{"name": "ken", "title": "Ken Sato", "email": "gone@example.test"}], "routes": [{"name": "all", "to": ["ken"]}]})
+    lab.wait_settled(c)
+    open_alert(c, "shop")
+    case = wait_for(lambda: c.api.items(f"{V1}/deadletters") and c.alerts(kind="down")[0]["case"], "the dead letter", 60)
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    visit(browser, "/settings/channels")
+    browser.wait_text("[aria-labelledby=dead]", f"Ken Sato, by email\tshop {case}")
+    press(browser, "Test", row="team")
+    browser.wait_text("main tbody", "anna@example.test: delivered, gone@example.test: rejected (550)")
+    look(browser, "rejected-mail")

@@ -107,7 +107,7 @@ def test_email_oauth(lab: Lab) -> None:
 
 @needs("netns", "root", "servers", seconds=40)
 def test_email_oauth_of_organization(lab: Lab) -> None:
-    """An organization logs in with its own secrets, and not with the operator's Kerberos ticket. Its addresses stay secret."""
+    """An organization logs in with its own secrets, and not with the operator's Kerberos ticket. A test names a rejected address, and the log does not."""
     issuer = Issuer(lab)
     server = MailServer(lab, "plain xoauth2", issuer.url + "/introspect")
     trusting = ["unshare", "-m", "sh", "-c", f'mount --bind {server.ca} /etc/ssl/certs/ca-certificates.crt && exec "$@"', "sh"]
@@ -122,5 +122,5 @@ def test_email_oauth_of_organization(lab: Lab) -> None:
     equal(said.returncode, 0, said.stderr)
     server.refuse({"boss@example.test": "550 5.1.1 unknown"})
     said = lab.cli(c, "channel", "test", "default/mail")
-    check("no. 2 #" in said.stderr and "rejected (550)" in said.stderr and "boss@" not in said.stderr + c.text(), said.stderr)
+    check("boss@example.test: rejected (550)" in said.stderr and "boss@" not in c.text(), said.stderr)
     check("gssapi is for channels in coordinator.yml only" in lab.cli(c, "channel", "test", "default/ticket").stderr, "the operator's ticket")

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 // All channels with their state, and the notifications that could not be delivered.
+import { recipientWords as wordsForRecipient } from '../alert/recipients.jsx';
 import { useLive } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { Problem } from '../forms/form.jsx';
@@ -86,10 +87,20 @@ const DeadLetters = () => (
   <Part
     name="dead"
     path="/deadletters?limit=50"
-    heads={['channel', 'at_time', 'why']}
+    heads={['channel_dead_to', 'channel_dead_about', 'at_time', 'why']}
     id={(/** @type {DeadLetter} */ d) => d.channel + d.key}
     row={(d, again) => [
-      shortName(d.channel),
+      wordsForRecipient([d]),
+      d.case ? (
+        <span key="about">
+          <bdi>{d.monitor}</bdi>{' '}
+          <a class="case" href={`/alerts/${d.case}`}>
+            {d.case}
+          </a>
+        </span>
+      ) : (
+        '–'
+      ),
       moment(d.created_at, now.value),
       d.last_error ?? '–',
       may('editor') && (

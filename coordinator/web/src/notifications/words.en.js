@@ -85,6 +85,8 @@ export default {
   channel_unrouted: 'No route leads here',
   channel_in_file: 'In coordinator.yml; read-only',
   channel_retry_all: 'Retry all of this channel',
+  channel_dead_to: 'Recipient',
+  channel_dead_about: 'Alert',
   channel_by_email: 'Sent from {from}, through the shared mail server.',
   channel_by_twilio: 'Sent from {from}, through the shared Twilio account.',
   o_pager: 'On-call tool (webhook)',

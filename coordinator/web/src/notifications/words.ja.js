@@ -85,6 +85,8 @@ export default {
   channel_unrouted: 'ここへのルートがありません',
   channel_in_file: 'coordinator.yml で定義（読み取り専用）',
   channel_retry_all: 'このチャネルの通知をすべて再送',
+  channel_dead_to: '通知先',
+  channel_dead_about: 'アラート',
   channel_by_email: '共通のメールサーバーを使い、{from} から送信します。',
   channel_by_twilio: '共通の Twilio アカウントを使い、{from} から送信します。',
   o_pager: 'オンコールツール（Webhook）',
