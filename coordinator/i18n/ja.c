@@ -122,8 +122,8 @@ const struct translation catalog_ja[] = {
 	{"a percentage from 0% to 100%", "0% から 100% までの割合"},
 	{"true or false", "true または false"},
 	{"a time like 2026-11-21T18:30:49Z", "日時（例：2026-11-21T18:30:49Z）"},
-	{"a string of %" PRId64 " to %zu bytes", "%" PRId64 "〜%zu バイトの文字列"},
-	{"a string of at most %zu bytes", "%zu バイト以下の文字列"},
+	{"a string of %" PRId64 " to %zu bytes%.0s", "%" PRId64 "〜%zu バイトの文字列%.0s"},
+	{"a string of at most %zu bytes%.0s", "%zu バイト以下の文字列%.0s"},
 	{", or {secret: NAME}", "、または {secret: NAME}"},
 	{"strings of 1 to 1024 bytes", "1〜1024 バイトの文字列"},
 	{"a list of at most %zu strings", "%zu 件以下の文字列"},
@@ -1103,6 +1103,8 @@ const struct translation catalog_ja[] = {
 	{"a shared graph is a page for browsers", "共有グラフはブラウザーで開いてください"},
 
 	/* ---- any object */
+	{"status page '%.64s' sends its emails through the mail server; change that first",
+		"ステータスページ '%.64s' がこのメールサーバーでメールを送信しています。先にそちらを変更してください"},
 	{"differs from the name in the URL, '%.64s'", "URL で指定された '%.64s' と一致しません"},
 	{"%s '%s' occurs twice in this request", "%s '%s' がこのリクエストに 2 回含まれています"},
 	{"%s '%s' cannot move to another organization; remove it first",
@@ -1113,6 +1115,7 @@ const struct translation catalog_ja[] = {
 		"%s '%.128s' はありません（'%s' のことですか）"},
 	{"alert", "アラート"},
 	{"channel", "チャネル"},
+	{"exclusion", "除外"},
 	{"key", "キー"},
 	{"maintenance", "メンテナンス"},
 	{"monitor", "モニター"},

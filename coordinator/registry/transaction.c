@@ -122,7 +122,7 @@ static void check_no_concurrent_change(struct transaction *t, const struct objec
 	char *key = entry_key(type, object);
 
 	if (collection_named(&t->collection[type->kind], key))
-		problems_add(p, "name", "%s '%s' occurs twice in this request", type->noun,
+		problems_add(p, "name", "%s '%s' occurs twice in this request", tr(type->noun),
 			label(type, object));
 	else if (change_reserves(t->registry, type->kind, key))
 		reject_busy(type, object, p);
@@ -194,8 +194,8 @@ static void check_owner(const struct object_type *type, const struct draft *d, s
 	else if (d->old && !text_same(object_owner(type, d->old), object_owner(type, d->object)) &&
 		 !gets_first_owner(type, d))
 		problems_add(p, "organization",
-			"%s '%s' cannot move to another organization; remove it first", type->noun,
-			label(type, d->old));
+			"%s '%s' cannot move to another organization; remove it first",
+			tr(type->noun), label(type, d->old));
 }
 
 static void validate(
@@ -216,7 +216,7 @@ static void validate(
 	d->old = find_old(t->registry, put, d->object);
 	if (d->old && (put->fresh || !object_is_owned(type, d->old, d->scope))) {
 		problems_add(p, "name", "'%s' is a registered %s already", label(type, d->object),
-			type->noun);
+			tr(type->noun));
 		return;
 	}
 	stamp(t, type, d);
@@ -285,7 +285,7 @@ const struct staged *transaction_remove(struct transaction *t, const struct obje
 	char text[ID_TEXT_SIZE];
 
 	if (!e || !object_is_owned(type, e->object, t->scope)) {
-		problems_add(p, "name", "there is no %s '%s'", type->noun, id_format(id, text));
+		problems_add(p, "name", "there is no %s '%s'", tr(type->noun), id_format(id, text));
 		return NULL;
 	}
 	check_no_concurrent_change(t, type, e->object, p);

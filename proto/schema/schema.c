@@ -164,12 +164,17 @@ static void accepts_number(const struct field *f, char *out, size_t size)
 		tr_format(out, size, f->type == FIELD_INT ? "an integer" : "a number");
 }
 
+/* Forms count characters, so their wording also shows how many Japanese ones fit. */
 static void accepts_text(const struct field *f, char *out, size_t size)
 {
+	char wide[24];
+
+	snprintf(wide, sizeof(wide), "%zu", field_max(f) / strlen("あ"));
 	if (f->min > 0)
-		tr_format(out, size, "a string of %" PRId64 " to %zu bytes", f->min, field_max(f));
+		tr_format(out, size, "a string of %" PRId64 " to %zu bytes%.0s", f->min,
+			field_max(f), wide);
 	else
-		tr_format(out, size, "a string of at most %zu bytes", field_max(f));
+		tr_format(out, size, "a string of at most %zu bytes%.0s", field_max(f), wide);
 }
 
 void field_accepts(const struct field *f, char out[ACCEPTS_SIZE])

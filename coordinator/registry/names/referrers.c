@@ -261,9 +261,14 @@ static void check_channel(void *arg, const char *name)
 	const struct status_page *page = c->object;
 	bool sender = strcmp(name, EMAIL_SENDER) == 0;
 
-	if (referrers_find_email(c->old, name) && !referrers_find_email(c->now, name) &&
-		(!sender || strcmp(page->organization, c->old->organization) == 0))
+	if (!referrers_find_email(c->old, name) || referrers_find_email(c->now, name))
+		return;
+	if (!sender)
 		report_in_use(c, "channel", name);
+	else if (strcmp(page->organization, c->old->organization) == 0)
+		problems_add(c->problems, "senders",
+			"status page '%.64s' sends its emails through the mail server; change that first",
+			page->name);
 }
 
 void referrers_check_channels(struct registry *r, const struct receivers *old,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Requests to the coordinator, whose cookie says who is asking, and the log-in that sets this cookie.
 import { signal } from '@preact/signals';
-import { lang, t } from './i18n.js';
+import { lang, t, withLocalTimes } from './i18n.js';
 import { pathWords } from './labels.js';
 /** @import { BodyOf, ItemOf, Known, Method, ResponseOf } from './operations' */
 /** @import { List, Mistake, Role, Session } from './types' */
@@ -19,9 +19,10 @@ export const inWords = (mistakes) => mistakes.map((x) => (x.path ? `${pathWords(
 /** A request was refused: the message is the coordinator's own sentence, or all mistakes in what was sent. */
 export class Refused extends Error {
   /** @param {{ type?: string, status?: number, detail?: string, errors?: Mistake[] }} answer */
-  constructor({ type, status, detail, errors = [] }) {
+  constructor({ type, status, detail = '', errors: given = [] }) {
+    const errors = given.map((x) => ({ ...x, message: withLocalTimes(x.message, 0) }));
     const isChanged = type === 'urn:quorate:problem:changed-meanwhile' || errors.some((x) => x.path === 'revision');
-    super(isChanged ? t('changed_meanwhile') : inWords(errors) || detail);
+    super(isChanged ? t('changed_meanwhile') : inWords(errors) || withLocalTimes(detail, 0));
     this.mistakes = isChanged ? [] : errors;
     /** Somebody else has changed the object since it was read. The coordinator's message is meant for programs. */
     this.isChanged = isChanged;

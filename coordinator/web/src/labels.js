@@ -16,7 +16,7 @@ export const labelOf = (name) =>
     .replaceAll('_', ' ')
     .replace(/^./, (c) => c.toUpperCase());
 
-/** The labels along a path such as routes[0].to[2]. An item that has a noun of its own is counted from 1. @param {string} path */
+/** The labels along a path such as routes[0].to[2]. An item that has a noun of its own is counted from 1, and names a list without a label. @param {string} path */
 export const pathWords = (path) =>
   path
     .split('.')
@@ -27,6 +27,7 @@ export const pathWords = (path) =>
           .replace(/\[\d+\]/g, ''),
         index = /\[(\d+)\]$/.exec(step)?.[1],
         noun = labelOf(`${name}.item`);
-      return index && noun !== labelOf('item') ? `${noun} ${Number(index) + 1}` : labelOf(name);
+      if (noun === labelOf('item')) return labelOf(name);
+      return index ? `${noun} ${Number(index) + 1}` : (lookUp('l_', name) ?? noun);
     })
     .join(' › ');

@@ -9,8 +9,9 @@ import { monitors } from './store.js';
 const EVERY_MS = 60000;
 
 export const organizations = signal(/** @type {Map<string, string>} */ (new Map())); // name -> title, or the name again
-/** @param {string} name */
-export const organizationTitle = (name) => organizations.value.get(name) ?? name;
+/** A removed organization is called NAME~1 once its name is used again. @param {string} name */
+export const organizationTitle = (name) =>
+  organizations.value.get(name) ?? (name.includes('~') ? t('name_removed', { title: name.split('~')[0] }) : name);
 /** The titles of those that X names. @param {{ organization?: string | null, organizations?: string[] | null }} x */
 export const organizationTitles = (x) =>
   (x.organization && x.organization !== '*' ? [x.organization] : (x.organizations ?? [])).map(organizationTitle).join(', ');

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The English catalogue. {n} is a value, {n|one|other} a word that depends on it; no text is markup.
 export default {
+  name_removed: '{title} (removed)',
   name_of: '{name} of {owner}',
   overview: 'Overview',
   alerts: 'Alerts',

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The Japanese catalogue. {n} is a value, {n|one|other} a word that depends on it; no text is markup.
 export default {
+  name_removed: '{title}（削除済み）',
   name_of: '{owner}の {name}',
   overview: '概要',
   alerts: 'アラート',

@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: MIT
 """What forms accept, propose and say, in cases that are easy to get wrong."""
 import datetime
+import os
+import re
 import socketserver
 import threading
 
 from kit.api import V1, open_alert
 from kit.browser import Browser, confirm, fill, press
 from kit.clocks import noon_of
-from kit.dashboard import definition, log_in, look, start, visit
+from kit.dashboard import PICTURES, definition, log_in, look, speak, start, visit
 from kit.showcase import Server
-from lab import Lab, equal, wait_for
+from lab import Lab, check, equal, wait_for
 from needs import needs
 
 
@@ -106,6 +108,42 @@ def test_dashboard_rejected_mail(lab: Lab) -> None:
     log_in(lab, c, browser)
     visit(browser, "/settings/channels")
     browser.wait_text("[aria-labelledby=dead]", f"Ken Sato, by email\tshop {case}")
-    press(browser, "Test", row="team")
+    press(browser, "Send a test", row="team")
     browser.wait_text("main tbody", "anna@example.test: delivered, gone@example.test: rejected (550)")
     look(browser, "rejected-mail")
+
+
+@needs("browser", seconds=10)
+def test_dashboard_japanese_forms(lab: Lab) -> None:
+    """A new customer gets the dashboard's language. Errors have the true length of a text, local times, and no English names."""
+    c = lab.coordinator(prefix=noon_of(lab, datetime.date(2027, 1, 15)).prefix).start()
+    must = c.api.must
+    must("PUT", f"{V1}/receivers/default", {"senders": [{"name": "email", "server": "127.0.0.1:9", "tls": "none", "from": "status@example.test"}]})
+    page = {"name": "shop", "components": [{"name": "Shop", "services": ["shop"]}], "email_channel": "sender:email"}
+    must("POST", f"{V1}/status-pages", page)
+    for method, path, body, words in (("POST", "status-pages", page, "ステータスページ"), ("PUT", "receivers/default", {"senders": []}, "メールサーバー"),
+                                      ("PUT", "status-pages/shop", page | {"title": "あ" * 27}, "全角は 26 文字まで")):
+        message = c.api.call(method, f"{V1}/{path}", body, headers={"Accept-Language": "ja-x-form"}).json["errors"][0]["message"]
+        check(words in message and not re.search("[a-z]{3}", message.replace("'shop'", "")), message)
+    must("PUT", f"{V1}/status-pages/shop", page | {"title": "あ" * 26})
+
+    browser = Browser(lab)
+    browser.debug("Emulation.setTimezoneOverride", timezoneId="Asia/Tokyo")
+    log_in(lab, c, browser)
+    speak(browser, "ja")
+    visit(browser, "/settings/organizations?new=1")
+    fill(browser, "名前", "west")
+    browser.click("main form [type=submit]")
+    west = wait_for(lambda: next((o for o in c.api.items(f"{V1}/organizations") if o["name"] == "west"), None), "the customer")
+    equal(west.get("language"), "ja", "its language")
+    must("POST", f"{V1}/seals", {"organization": "west", "month": "2026-11"})
+    must("DELETE", f"{V1}/organizations/west")
+    must("POST", f"{V1}/organizations", {"name": "west"})
+    browser.open(f"http://127.0.0.1:{c.port}/reports/seals")
+    browser.wait_text("main tbody", "west（削除済み）")
+    visit(browser, "/reports/seals?new=1")
+    browser.type("main form input[type=text]:not([role])", "2027-01")
+    browser.click("main form [type=submit]")
+    browser.wait_text("main form", "2027年2月1日 10:00")
+    browser.resize(390)
+    browser.picture(os.path.join(PICTURES, "japanese-error.png"))

@@ -299,9 +299,9 @@ function MonthOf({ customers }) {
           write={(name) => go(where({ org: name }), true)}
           options={[
             { value: '', text: t('all') },
-            ...customers.map(({ name, title = name, removed }) => ({
+            ...customers.map(({ name, original_name: original = name, title = original, removed }) => ({
               value: name,
-              text: removed ? t('report_removed', { title }) : title,
+              text: removed ? t('name_removed', { title }) : title,
             })),
           ]}
         />

@@ -17,7 +17,6 @@ export default {
   report_excluded_part: '{time} excluded',
   report_outages_excluded: '{n} {n|outage|outages} counted, {excluded} excluded',
   report_print_in: 'Print in {language}',
-  report_removed: '{title} (removed)',
   report_cause: 'Cause',
   report_ongoing: 'ongoing, {time} so far',
   report_more_monitors: '{n} further monitors, none with a lower availability, are in the CSV file.',

@@ -17,7 +17,6 @@ export default {
   report_excluded_part: 'うち{time}を除外',
   report_outages_excluded: '停止 {n}件（ほかに除外 {excluded}件）',
   report_print_in: '{language}で印刷',
-  report_removed: '{title}（削除済み）',
   report_cause: '原因',
   report_ongoing: '継続中（{time}経過）',
   report_more_monitors: 'ほかの{n}件のモニター（稼働率はこれ以上）はCSVにあります。',

@@ -5,7 +5,7 @@ import { useEffect } from 'preact/hooks';
 import { ObjectPage } from '../forms/object_page.jsx';
 import { confirmZone } from '../notifications/consequences.jsx';
 import { browserZone } from '../forms/time_zones.js';
-import { number, t } from '../i18n.js';
+import { lang, number, t } from '../i18n.js';
 import { readOrganizations, timeZoneOf } from '../organizations.js';
 import { Badge } from '../ui/badge.jsx';
 import { Button } from '../ui/button.jsx';
@@ -24,7 +24,7 @@ const ORGANIZATION = {
   id: (o) => o.name,
   named: {},
   get fresh() {
-    return { time_zone: timeZoneOf('default') ?? browserZone() };
+    return { time_zone: timeZoneOf('default') ?? browserZone(), ...(lang.value !== 'en' && { language: lang.value }) };
   },
   // The coordinator keeps a zone that is omitted.
   adjust: (next, previous) => (previous.time_zone && !next.time_zone ? { ...next, time_zone: '' } : next),
