@@ -61,10 +61,10 @@ static json_t *with_alerts(json_t *letters)
 		json_t *body = json_loads(member_text_or_empty(letter, "body"), 0, nullptr),
 		       *alert = json_object_get(body, "data");
 
-		json_object_update_new(letter,
-			json_pack("{s:s*, s:s*}", "monitor",
-				member_text(json_object_get(alert, "monitor"), "name"), "case",
-				member_text(alert, "case")));
+		json_object_update_new(
+			letter, json_pack("{s:s*, s:s*}", "monitor",
+					member_text(json_object_get(alert, "monitor"), "name"),
+					"case", member_text(alert, "case")));
 		json_decref(body);
 	}
 	return letters;

@@ -1103,6 +1103,7 @@ const struct translation catalog_ja[] = {
 	{"a shared graph is a page for browsers", "共有グラフはブラウザーで開いてください"},
 
 	/* ---- any object */
+	{"the first attempt of this request is still running; try again in a few seconds", "このリクエストの最初の試行を処理中です。数秒後にもう一度お試しください"},
 	{"status page '%.64s' sends its emails through the mail server; change that first",
 		"ステータスページ '%.64s' がこのメールサーバーでメールを送信しています。先にそちらを変更してください"},
 	{"differs from the name in the URL, '%.64s'", "URL で指定された '%.64s' と一致しません"},

@@ -80,6 +80,7 @@ void exchange_free(struct exchange *rq)
 	free(rq->scope);
 	free(rq->by);
 	free(rq->user);
+	free(rq->replay_id);
 	target_clear(&rq->target);
 	DL_DELETE(rq->api->requests, rq);
 	free(rq);
@@ -202,6 +203,7 @@ static void send_body(
 	struct evhttp_request *ev = rq->ev;
 	char size_text[24];
 
+	replay_keep(rq, status, content_type, body);
 	exchange_begin(rq, status, content_type);
 	if (content_type) {
 		snprintf(size_text, sizeof(size_text), "%zu", evbuffer_get_length(body));

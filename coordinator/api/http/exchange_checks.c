@@ -307,7 +307,7 @@ void exchange_handle(struct exchange *rq)
 	struct registry *registry = rq->api->coordinator->registry;
 
 	rq->r.body = rq->body;
-	if (!check_key(rq))
+	if (!check_key(rq) || replay_answer(rq))
 		return;
 	struct stopwatch *busy = rq->busy;
 	stopwatch_begin(busy);

@@ -325,6 +325,7 @@ static void sweep_cb(void *arg)
 	struct api_stream *s, *next;
 	struct conn *c;
 
+	replays_expire(api, now_ms);
 	tick_set(&api->sweep, api->setup.sweep_ms);
 	DL_FOREACH (api->conns, c)
 		if (c->deadline_at_ms <= now_ms ||
@@ -404,6 +405,7 @@ void api_close(struct api *api)
 		free(api->socket_path[i]);
 	}
 	accounts_free(api);
+	replays_free(api);
 	json_decref(api->reach);
 	free(api);
 }

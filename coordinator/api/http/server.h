@@ -58,6 +58,7 @@ int api_port(const struct api *api);
 enum conn_phase { CONN_IDLE, CONN_READING, CONN_ANSWERING, CONN_STREAMING };
 
 struct account; /* accounts.c */
+struct replay;  /* exchange_replay.c */
 
 struct conn {
 	struct api *api;
@@ -97,6 +98,8 @@ struct exchange {
 	struct access access;
 	struct account *account; /* NULL: the key is no customer's */
 	size_t body_bytes;       /* as received */
+	/* The same for each attempt of a request with an Idempotency-Key; NULL: it has none. */
+	char *replay_id;
 	struct exchange *prev, *next;
 };
 
@@ -136,6 +139,8 @@ struct api {
 	struct exchange *requests; /* with handlers */
 	struct api_stream *streams;
 	struct account *accounts;
+	struct replay *replays; /* the oldest first */
+	size_t n_replays, replays_bytes;
 	size_t buffered_bytes;
 	size_t unread_bytes; /* of all streams */
 	struct api_counts counts;
@@ -166,6 +171,12 @@ bool account_open(struct exchange *rq);
 /* Like account_open(), for a stream that RQ is about to become. */
 bool account_open_stream(struct exchange *rq);
 void accounts_free(struct api *api);
+/* Returns true after responding, because RQ repeats an earlier request (exchange_replay.c). */
+bool replay_answer(struct exchange *rq);
+/* Keeps a copy of the response to RQ, if its client may ask for it again. */
+void replay_keep(struct exchange *rq, int status, const char *content_type, struct evbuffer *body);
+void replays_expire(struct api *api, int64_t now_ms);
+void replays_free(struct api *api);
 /* Of exchange.c, for exchange_stream.c. */
 struct exchange *exchange_of(const struct api_request *r);
 bool exchange_is_head(const struct exchange *rq);

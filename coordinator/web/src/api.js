@@ -3,6 +3,7 @@
 import { signal } from '@preact/signals';
 import { lang, t, withLocalTimes } from './i18n.js';
 import { pathWords } from './labels.js';
+import { forgetChoices, noteLostResponse, retryHeaders } from './retries.js';
 /** @import { BodyOf, ItemOf, Known, Method, ResponseOf } from './operations' */
 /** @import { List, Mistake, Role, Session } from './types' */
 
@@ -16,16 +17,21 @@ export const present = () => Date.now() + skew;
 /** @param {Mistake[]} mistakes */
 export const inWords = (mistakes) => mistakes.map((x) => (x.path ? `${pathWords(x.path)}: ${x.message}` : x.message)).join('\n');
 
+/** The writer of YAML needs times in the form that it has there. @param {string} message */
+const localized = (message) => (textEditors ? message : withLocalTimes(message, 0));
+
 /** A request was refused: the message is the coordinator's own sentence, or all mistakes in what was sent. */
 export class Refused extends Error {
   /** @param {{ type?: string, status?: number, detail?: string, errors?: Mistake[] }} answer */
   constructor({ type, status, detail = '', errors: given = [] }) {
-    const errors = given.map((x) => ({ ...x, message: withLocalTimes(x.message, 0) }));
+    const errors = given.map((x) => ({ ...x, message: localized(x.message) }));
     const isChanged = type === 'urn:quorate:problem:changed-meanwhile' || errors.some((x) => x.path === 'revision');
-    super(isChanged ? t('changed_meanwhile') : inWords(errors) || withLocalTimes(detail, 0));
+    super(isChanged ? t('changed_meanwhile') : inWords(errors) || localized(detail));
     this.mistakes = isChanged ? [] : errors;
     /** Somebody else has changed the object since it was read. The coordinator's message is meant for programs. */
     this.isChanged = isChanged;
+    /** No response says whether the change was made. */
+    this.isLost = false;
     this.isMissing = status === 404;
     /** Single sign-on says who it is, but this person has no key. */
     this.isStranger = type === 'urn:quorate:problem:unknown-user';
@@ -43,6 +49,7 @@ export const unlessChanged = (object) => ({ 'If-Match': tags.get(object) ?? '' }
 export const againIfChanged = (change, attempts = 3) =>
   change().catch((refused) => {
     if (!refused.isChanged || attempts === 1) throw refused;
+    forgetChoices();
     return againIfChanged(change, attempts - 1);
   });
 
@@ -71,25 +78,34 @@ function readClock(answer) {
  * @returns {Promise<ResponseOf<M, P>>}
  */
 export async function send(method, path, body, patienceMs = PATIENCE_MS, more = {}) {
+  const text = body && JSON.stringify(body),
+    retry = method === 'POST' || method === 'PUT' ? await retryHeaders(`${method} ${path} ${text}`) : {};
+  /** The change may have been made. @param {ConstructorParameters<typeof Refused>[0]} problem */
+  const lost = (problem) => {
+    noteLostResponse();
+    return Object.assign(new Refused(problem), { isLost: true });
+  };
   const answer = await fetch(`/api/v1${path}`, {
     method,
     headers: {
       'Accept-Language': textEditors ? lang.value : `${lang.value}-x-form`,
       ...(body && { 'Content-Type': 'application/json' }),
+      ...retry,
       ...more,
     },
-    body: body && JSON.stringify(body),
+    body: text,
     referrerPolicy: 'strict-origin', // under the page's no-referrer, a browser may send Origin: null, which is refused
     signal: AbortSignal.timeout(patienceMs),
   }).catch(() => {
-    throw new Refused({ detail: t('no_answer') });
+    throw lost({ detail: t('no_answer') });
   });
   readClock(answer);
   if (answer.status === 401) session.value = null;
   const value = answer.status === 204 ? {} : await answer.json().catch(() => null);
-  if (!answer.ok) throw new Refused({ detail: `HTTP ${answer.status}`, ...value });
+  const problem = { detail: `HTTP ${answer.status}`, ...value };
+  if (!answer.ok) throw answer.status >= 500 ? lost(problem) : new Refused(problem); // a proxy may have given up
   // The body broke off, or something else has responded, such as the portal of a wireless network.
-  if (!value) throw new Refused({ detail: t('no_answer') });
+  if (!value) throw lost({ detail: t('no_answer') });
   tags.set(value, (answer.headers.get('etag') ?? '').replace('W/', '')); // a proxy that packs answers marks them as weak
   return value;
 }

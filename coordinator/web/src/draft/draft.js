@@ -16,6 +16,7 @@ import { useRefusal } from '../forms/form.jsx';
 import { memberIn, useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { place } from '../place.js';
+import { asBefore } from '../retries.js';
 import { changes, merge, same } from './merge.js';
 import { savedAt, savedResult } from './saved.jsx';
 import { forget, keep, ownKey, recall } from './storage.js';
@@ -108,9 +109,12 @@ export function useDraft({ key: name, first, schema: wanted, words, read, editab
   /** @param {T} value @param {typeof store} send */
   async function attempt(value, send) {
     const { base, value: entered } = current();
-    const latest = await read?.().catch((/** @type {Refused} */ refused) => {
-      if (!refused.isMissing) throw refused;
-    });
+    // After a lost response, the newest version may have this very change, and would look like a conflict.
+    const latest = await asBefore(`${key} ${JSON.stringify(value)}`, () =>
+      read?.().catch((/** @type {Refused} */ refused) => {
+        if (!refused.isMissing) throw refused;
+      }),
+    );
     const theirs = read && editable ? latest && editable(latest) : base;
     if (theirs === undefined) throw new Refused({ detail: t('draft_removed') });
     if (!same(base, theirs)) {

@@ -6,6 +6,7 @@ import { inWords } from '../api.js';
 import { milliseconds, responseMs } from '../history.js';
 import { duration, t } from '../i18n.js';
 import { byRegion, sawWords, title } from '../marks.jsx';
+import { asAttempt } from '../retries.js';
 import { Badge } from '../ui/badge.jsx';
 import { PlainForm } from '../ui/form.jsx';
 /** @import { ComponentChildren } from 'preact' */
@@ -63,6 +64,7 @@ export function useRefusal() {
  */
 export function Form({ refusal, submit, kind = 'fields', bar, children }) {
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
+  const attempts = useRef({ chosen: new Map() }).current;
   // Fields in child components claim their errors only after this component has been rendered.
   const [rest, showRest] = useState('');
   useLayoutEffect(() => showRest(refusal.rest()));
@@ -79,7 +81,7 @@ export function Form({ refusal, submit, kind = 'fields', bar, children }) {
       class={kind}
       submit={() => {
         refusal.fail(null);
-        return submit()?.catch(refusal.fail);
+        return asAttempt(attempts, submit).catch(refusal.fail);
       }}
     >
       {!bar && <Problem error={rest} />}

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 // Channels and senders refer to URLs, addresses and passwords as secrets. What a user types is stored as one, and removed with its last use.
-import { send } from '../api.js';
+import { Refused, send } from '../api.js';
 import { isGeneratedSecret, loadSchemas, textAt, withForm } from '../forms/schemas.js';
+import { asBefore } from '../retries.js';
 import { senderSchema } from './contacts.js';
 import { store } from './document.js';
 /** @import { Receivers } from './types' */
@@ -35,7 +36,9 @@ export async function storeWithSecrets(changed, before) {
   /** @param {string} stem @param {unknown} value */
   const conceal = async (stem, value) => {
     if (!value || textAt(value, 'secret')) return value;
-    const random = crypto.getRandomValues(new Uint32Array(1))[0].toString(16).padStart(8, '0');
+    const random = await asBefore(`${stem} ${JSON.stringify(value)}`, () =>
+      crypto.getRandomValues(new Uint32Array(1))[0].toString(16).padStart(8, '0'),
+    );
     const secret = `${prefix}${stem.replace(/^[\W_]+|[^\w.-]/g, '').slice(0, 48)}.auto-${random}`;
     await send('PUT', `/secrets/${encodeURIComponent(secret)}`, { value: typeof value === 'string' ? value : JSON.stringify(value) });
     created.push(secret);
@@ -57,7 +60,7 @@ export async function storeWithSecrets(changed, before) {
       }
     response = await store({ ...changed, channels, senders });
   } catch (error) {
-    await discard(created);
+    if (!(error instanceof Refused && error.isLost)) await discard(created); // or else the next attempt needs them
     throw error;
   }
   const used = secretsOf([...channels, ...senders]);
