@@ -12,7 +12,6 @@ const struct stored_field *stored_fields(void)
 		{STORE_ALERT_KIND, "lacks_details", SINCE_ANY},
 		{STORE_NOTIFIED, "outsider", SINCE_ANY},
 		{STORE_NOTIFIED, "early", SINCE_ANY},
-		{STORE_ALERT_KIND, "recovery.addresses", SINCE_ANY},
 		{STORE_MAINTENANCE, "origin", SINCE_ANY},
 		{STORE_REMOVED_PAGER, "", SINCE_ANY},
 		{STORE_SEAL, "by_provider", SINCE_ANY},
