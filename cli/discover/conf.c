@@ -95,7 +95,7 @@ static const struct field source_fields[] = {
 	{.name = "remove_after", .type = FIELD_DURATION, .offset = OF(remove_after_ms), .min = 0, .max = INT64_C(31622400000),
 		.fallback = "\"7d\"", .doc = "How long a monitor stays paused after its target has disappeared, before it is removed."},
 	{.name = "max_loss", .type = FIELD_PERCENT, .offset = OF(max_loss), .fallback = "\"20%\"",
-		.doc = "If more of the monitors than this lose their targets at once, only those that a check finds up are paused. The loss of a single target is always accepted."},
+		.doc = "If more of the monitors than this lose their targets at once, only those that a check finds up are paused, and none if most have left. The loss of a single target is always accepted."},
 	{.name = "max_targets", .type = FIELD_INT, .offset = OF(max_targets), .min = 1, .max = DISCOVER_TARGETS_MAX, .fallback = "10000",
 		.doc = "A source with more targets than this, or with more than 4 MiB, is rejected."},
 };

@@ -104,7 +104,7 @@ void scan_forget_sent(struct watched_source *source);
 
 /* Gives the new ones their label. Returns -1, with an error in WHY, if not all were sent. */
 MUST_CHECK int scan_mark_missing(struct scan *scan, char why[DISCOVER_WHY_SIZE]);
-/* Checks them now, and gives STEP_PAUSE to those that are up. */
+/* Checks them now, and gives STEP_PAUSE to those that are up, unless they are the majority. */
 void scan_verify_missing(struct scan *scan);
 /* Returns -1, with an error in WHY, if any are left. */
 MUST_CHECK int scan_check_none_missing(const struct scan *scan, char why[DISCOVER_WHY_SIZE]);

@@ -6,6 +6,7 @@
 #include "cli/discover/discover.h"
 
 #include "cli/commands/checks_now.h"
+#include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -71,12 +72,30 @@ static void checked_cb(void *arg, size_t index, const json_t *trial)
 {
 	struct scan *scan = arg;
 
-	if (finds_it_up(trial))
-		scan->known[index].step = STEP_PAUSE;
+	if (!finds_it_up(trial))
+		return;
+	scan->known[index].step = STEP_PAUSE;
+	if (!scan->options->dry_run)
+		log_warning("discover.large_loss source=%s monitor=%s action=pause",
+			log_quote(scan->source->conf->name), log_quote(scan->known[index].name));
+}
+
+/* Like an empty list, one that lacks most targets is probably broken, although they are up. */
+static bool lacks_most_targets(const struct scan *scan)
+{
+	size_t missing = 0, listed = 0;
+
+	for (size_t i = 0; i < scan->n_known; i++) {
+		missing += scan->known[i].step == STEP_VERIFY;
+		listed += scan->known[i].wanted;
+	}
+	return missing > listed;
 }
 
 void scan_verify_missing(struct scan *scan)
 {
+	if (lacks_most_targets(scan))
+		return;
 	json_t *ids = json_array();
 
 	for (const struct known_monitor *k = scan->known; k < scan->known + scan->n_known; k++)
@@ -96,7 +115,7 @@ int scan_check_none_missing(const struct scan *scan, char why[DISCOVER_WHY_SIZE]
 		return 0;
 	snprintf(why, DISCOVER_WHY_SIZE,
 		"more targets than max_loss (%g %%) have left at once, and %zu of them can still "
-		"alert, because no check has found them up; to accept the loss: quorate discover "
+		"alert; to accept the loss: quorate discover "
 		"--once --only %s --any-loss",
 		scan->source->conf->max_loss, n, scan->source->conf->name);
 	return -1;

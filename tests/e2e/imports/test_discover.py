@@ -93,9 +93,14 @@ def test_discover_large_loss(lab: Lab) -> None:
     def publish(names: str) -> None:
         write(d.targets, json.dumps([{"targets": [(dead if name == "x" else site.url) + f"?{name}"], "labels": {"name": name}} for name in names]))
 
-    publish("abcdx")
+    publish("abcdijx")
     d.look()
-    for names in "abe", "abefgh":
+    publish("ab")
+    check("5 of them can still alert" in d.look(code=1), "a list that lacks most targets is reported")
+    equal(d.monitors(), dict.fromkeys("abcdijx", "on"), "the monitors of such a list")
+    publish("abcdijx")
+    d.look()
+    for names in "abeij", "abefghij":
         publish(names)
         check("1 of them can still alert" in d.look(code=1), "the dead target is reported")
         equal(d.monitors(), {**dict.fromkeys(names + "x", "on"), "c": GONE, "d": GONE}, "the monitors")
@@ -104,7 +109,7 @@ def test_discover_large_loss(lab: Lab) -> None:
     for names, options, code in ("abx", ["--any-loss"], 0), ("e", [], 1), ("e", ["--any-loss"], 0):
         publish(names)
         d.look(*options, code=code)
-        equal(c.api.must("GET", "/api/v1/status").get("missing_targets"), {"fleet": 1} if code else None, f"the status with {names} {options}")
+        equal(c.api.must("GET", "/api/v1/status").get("missing_targets"), {"fleet": 3} if code else None, f"the status with {names} {options}")
     equal(d.monitors()["x"], GONE, "the accepted loss")
 
 
