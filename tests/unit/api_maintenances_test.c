@@ -236,6 +236,10 @@ static void test_a_key_of_one_organization(void **state UNUSED)
 
 #define WINDOW(at, more)                                                                           \
 	"{\"monitors\":[\"shop\"],\"every\":[\"day\"],\"at\":\"" at "\",\"for\":\"1h\"" more "}"
+#define WEEKLY(at)                                                                                 \
+	"{\"monitors\":[\"shop\"],\"every\":[\"sunday\"],\"at\":\"" at "\",\"for\":\"1h\"" BACKUP  \
+	"}"
+#define ONCE(from)             "{\"monitors\":[\"shop\"],\"from\":\"" from "\",\"for\":\"1h\"" BACKUP "}"
 #define FILE_OF(windows, more) "{\"maintenances\":[" windows "]" more "}"
 #define BACKUP                 ",\"reason\":\"backup\""
 #define SOURCE(name)           ",\"source\":\"" name "\""
@@ -256,6 +260,9 @@ static void test_moved_in_its_file(void **state UNUSED)
 		{NULL, FILE_OF(WINDOW("02:00", BACKUP), ""), FILE_OF(WINDOW("04:00", ",\"reason\":\"import\""), ""), 2, true},
 		{NULL, FILE_OF(WINDOW("02:00", BACKUP), SOURCE("a")), FILE_OF(WINDOW("04:00", BACKUP), SOURCE("b")), 2, true},
 		{NULL, FILE_OF(WINDOW("02:00", BACKUP ",\"services\":[\"db\"]"), ""), FILE_OF(WINDOW("04:00", BACKUP), ""), 2, false},
+		{NULL, FILE_OF(WINDOW("02:00", BACKUP), ""), FILE_OF(WEEKLY("02:00"), ""), 1, false},
+		{NULL, FILE_OF(WINDOW("02:00", BACKUP), ""), FILE_OF(WEEKLY("04:00"), ""), 2, true},
+		{NULL, FILE_OF(ONCE("2090-01-01T02:00:00Z"), ""), FILE_OF(ONCE("2090-01-08T02:00:00Z"), ""), 2, true},
 		{WINDOW("02:00", BACKUP), FILE_OF("", ""), FILE_OF(WINDOW("04:00", BACKUP), ""), 2, true},
 	};
 	// clang-format on
@@ -270,7 +277,8 @@ static void test_moved_in_its_file(void **state UNUSED)
 		expect_status(200, ask("POST", "/api/v1/apply", rows[i].first));
 		assert_null(strstr(client_body(&c), "\"update\""));
 		expect_status(200, ask("POST", "/api/v1/apply", rows[i].second));
-		if (rows[i].warns != (strstr(client_body(&c), "begins at 02:00") != NULL) ||
+		if (rows[i].warns != (strstr(client_body(&c), "has the same monitors and stays") !=
+					     NULL) ||
 			(size_t)count_items(PATH) != rows[i].windows)
 			fail_msg("row %zu: %s", i, client_body(&c));
 		expect_status(200, ask("GET", PATH, NULL));

@@ -10,6 +10,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
+#include "proto/base/lists.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 
@@ -22,12 +23,19 @@ enum plan_kind apply_mark_window(struct maintenance *mt, enum plan_kind kind)
 	return kind == PLAN_UNCHANGED ? PLAN_UPDATE : kind;
 }
 
+/* Separate files often give their windows the same reason, such as "release" or "backup". */
+static bool keeps_days_or_time(const struct maintenance *now, const struct maintenance *old)
+{
+	return now->every.n > 0 && old->every.n > 0 &&
+	       (strings_same(&now->every, &old->every) || text_same(now->at, old->at));
+}
+
 static bool replaces(const struct maintenance *now, const struct maintenance *old)
 {
 	if (now->source && old->source)
 		return text_same(now->source, old->source);
 	return (old->source || old->origin == WINDOW_FROM_FILE) && now->reason &&
-	       text_same(now->reason, old->reason);
+	       text_same(now->reason, old->reason) && keeps_days_or_time(now, old);
 }
 
 static void warn_that_it_stays(const struct maintenance *old, json_t *result)
