@@ -176,7 +176,8 @@ static void nothing_confidential_follows_a_downgrade(void **state UNUSED)
 		{"/down/open", "method: PUT, body: a=b", "body"},
 		{"/down/open", "method: POST, body: a=b", NULL}, /* it becomes a GET */
 		{"/keep/", "method: POST", NULL}, {"/keep/?author=ann", KEY, NULL},
-		{"/keep/?api_key=s3", "", "a key"}, {"/keep/?k={{secret:k}}", "", "a secret"},
+		{"/keep/?key=shoes&pageToken=2", "", NULL},
+		{"/keep/?api_key=s3cr3t00", "", "a key"}, {"/keep/?k={{secret:k}}", "", "a secret"},
 		{"/down/open/{{secret:k}}", "", "a secret"},
 		{"/down/open/9f2c41d7be03a5586c1e7f90d2b4a638", "", NULL}};
 
