@@ -62,5 +62,7 @@ static bool is_encoded(const char *text)
 
 char *percent_encode_once(const char *text)
 {
-	return is_encoded(text) ? mem_strdup(text) : percent_encode(text);
+	bool is_safe = strspn(text, LETTERS_AND_DIGITS "-._~:") == strlen(text);
+
+	return is_safe || is_encoded(text) ? mem_strdup(text) : percent_encode(text);
 }

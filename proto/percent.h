@@ -9,7 +9,8 @@
 /* TEXT as one component of a path, a query or a form. Letters, digits and "-._~" stay. */
 char *percent_encode(const char *text);
 /* The same for a value that may have been copied from a URL. It is returned as it is if it has
- * escapes, all of which an encoder could have written, and nothing that would end a component. */
+ * escapes, all of which an encoder could have written, and nothing that would end a component.
+ * So is one that only has a ':' to encode, which a path and a query may contain. */
 char *percent_encode_once(const char *text);
 /* Decodes the N bytes at TEXT. A "+" and an invalid escape stay. The result has *OUT_BYTES and a
  * final NUL; it has further NULs if TEXT has "%00". */

@@ -120,7 +120,7 @@ static void a_secret_is_encoded_once(void **state UNUSED)
 		{"a%2Bb/c%3d", "a%2Bb/c%3d"}, {"gr%C3%BC%C3%9F", "gr%C3%BC%C3%9F"},
 		{"100%25", "100%25"}, {"50%off", "50%25off"}, {"x%41y", "x%2541y"},
 		{"x%a7y", "x%25a7y"}, {"x%2By&z", "x%252By%26z"}, {"x%0Ay", "x%250Ay"},
-		{"x%00y", "x%2500y"}, {"x%2B%", "x%252B%25"}};
+		{"x%00y", "x%2500y"}, {"x%2B%", "x%252B%25"}, {"bot1:A-b_c", "bot1:A-b_c"}};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++)
 		assert_taken(percent_encode_once(rows[i][0]), rows[i][1]);
