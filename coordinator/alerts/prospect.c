@@ -106,8 +106,11 @@ enum waking_status alerts_predict_pages(
 			is_open = true;
 	if (is_open)
 		list_paged_recipients(a, &alert, &h, out);
+	bool awaits_hours = is_open && h.pages_at_other_hours && json_array_size(out) == 0;
 	routing_clear_history(&h);
 	if (subject.is_own_side_muted && json_array_size(out) == 0)
 		return WAKING_MUTED;
+	if (awaits_hours)
+		return WAKING_AT_OTHER_HOURS;
 	return is_open ? WAKING_PLANNED : WAKING_ACKNOWLEDGED;
 }

@@ -107,6 +107,9 @@ char *waking_words(enum waking_status status, const json_t *recipients, int64_t 
 			ja ? "%sを呼び出し済みです。" : "A wake-up alert was sent to %s.", woken);
 	else if (next)
 		text = mem_printf(ja ? "%s。" : "This %s.", next);
+	else if (status == WAKING_AT_OTHER_HOURS)
+		text = mem_strdup(ja ? "ルートの時間帯が始まるまで、呼び出しは行われません。"
+				     : "This will wake nobody until the hours of its route begin.");
 	else if (status == WAKING_NONE_OF_YOURS)
 		text = mem_strdup(ja ? "組織のチャネルでは、呼び出しの予定はありません。"
 				     : "This will wake nobody through your own channels.");

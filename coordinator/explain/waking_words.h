@@ -12,6 +12,7 @@ enum waking_status {
 	WAKING_NO_OUTAGE,
 	WAKING_PLANNED, /* the details are in the list of recipients */
 	WAKING_NONE_OF_YOURS,
+	WAKING_AT_OTHER_HOURS,
 	WAKING_MINORITY,
 	WAKING_REACHED,
 	WAKING_MAINTENANCE,

@@ -61,6 +61,7 @@ def outage_before_hours(s: Scenario) -> None:
     s.wait(60, 900)
     s.maybe_restart()
     s.now_s = begins_s - 2
+    s.do("quorate explain shop", 'output "until the hours of its route begin"')
     s.do("inbox pager", "exactly 0 items")
     s.wait(s.interval_s + CHECKS_S)
     s.do("inbox pager", "exactly 1 item event_action=trigger")

@@ -363,6 +363,7 @@ struct planner_history {
 	struct critical_phase critical; /* of a threshold (laws 3 and 10) */
 	bool withheld;                  /* law 7: an event was not sent */
 	bool withheld_lapse;            /* that event has ended an acknowledgement */
+	bool pages_at_other_hours;      /* a result of a run: a route would wake somebody then */
 	bool withheld_own_side;         /* law 14: an event was sent only to the provider */
 };
 

@@ -106,12 +106,10 @@ void planner_close_removed_pagers(struct planner_pass *r)
 }
 
 /* The steps of a customer's routes are not visited while she handles the outage. */
-static bool has_left(struct planner_pass *r, size_t index)
+static bool has_left(const struct planner_pass *r, size_t index)
 {
-	if (r->marks[index].is_reached || r->only_provider || !(r->people_kinds & OUTAGE_KIND_BIT))
-		return false;
-	(void)planner_find_later_routes(r);
-	return !r->marks[index].is_named_later;
+	return !r->marks[index].is_reached && !r->marks[index].is_named_later &&
+	       !r->only_provider && (r->people_kinds & OUTAGE_KIND_BIT);
 }
 
 /* Lets an alert that has woken nobody else wait and escalate as if it had never joined. */

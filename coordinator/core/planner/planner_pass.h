@@ -36,6 +36,7 @@ struct planner_pass {
 	bool has_only_joined;   /* all its pages so far were part of another alert's (law 12) */
 	bool has_substitute;    /* another alert reports it on some channel (law 6) */
 	bool is_taken;          /* a route or an unrouted channel for people accepts it (law 6) */
+	bool is_taken_later;    /* a route selects it at other hours (law 6) */
 	bool only_first_steps;  /* law 5: only first steps are carried out */
 	bool awaits_first_step; /* a first step is still to come */
 	/* The kinds and severities by which routes select the alert: 1 << value for each. */
@@ -220,8 +221,6 @@ void planner_begin_critical_phase(struct planner_pass *r);
 /* ---- planner_routes.c */
 /* Whether routes of the provider match. *HAS_UNSHARED: one of them has no `shared_ack`. */
 bool planner_matches_provider_route(struct planner_pass *r, bool *has_unshared);
-/* Whether a route selects the alert at other hours. Sets `is_named_later` for its targets. */
-bool planner_find_later_routes(struct planner_pass *r);
 /* Plans the messages of the unrouted channels, and of all routes that match. */
 void planner_visit_all(struct planner_pass *r);
 

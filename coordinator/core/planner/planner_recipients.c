@@ -570,12 +570,11 @@ void planner_visit_last_resort(struct planner_pass *r)
 
 	if (r->alert->last_resort == LAST_RESORT_NONE || !is_left_out(r))
 		return;
-	bool is_taken_later = planner_find_later_routes(r);
 	r->result.lacks_route = true;
 	for (size_t i = 0; i < r->routing->n_targets; i++)
 		if (targets[i].is_last_resort && targets[i].reach != REACH_WAKES)
 			visit_without_route(r, i);
-	if (r->informs[0] || is_taken_later || r->alert->last_resort != LAST_RESORT_ALL)
+	if (r->informs[0] || r->is_taken_later || r->alert->last_resort != LAST_RESORT_ALL)
 		return;
 	for (size_t i = 0; i < r->routing->n_targets; i++)
 		if (targets[i].is_last_resort && targets[i].reach == REACH_WAKES)

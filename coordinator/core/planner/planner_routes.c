@@ -98,27 +98,28 @@ static void mark_named_later(struct planner_pass *r, size_t index)
 	if (r->marks[index].is_named_later)
 		return;
 	r->marks[index].is_named_later = true;
+	if (target->type == TARGET_CHANNEL && target->reach >= REACH_BOTH)
+		r->history->pages_at_other_hours = true;
 	for (size_t k = 0; k < target->members.n; k++)
 		mark_named_later(r, target->members.item[k]);
 	for (size_t k = 0; k < target->shifts.n; k++)
 		mark_named_later(r, target->shifts.item[k].target);
 }
 
-bool planner_find_later_routes(struct planner_pass *r)
+/* Finds the routes that select the alert at other hours, and their targets. */
+static void find_later_routes(struct planner_pass *r)
 {
-	bool has_one = false;
-
+	r->history->pages_at_other_hours = false;
 	for (size_t i = 0; i < r->routing->n_routes; i++) {
 		const struct planner_route *route = &r->routing->routes[i];
-		if (route->fallback || !route->has_hours || !route_selects(r, route) ||
-			span_at(&route->hours, r->now_wall_ms))
+		if (route->fallback || !route->has_hours || r->alert->is_silent[route->foreign] ||
+			!route_selects(r, route) || span_at(&route->hours, r->now_wall_ms))
 			continue;
-		has_one = true;
+		r->is_taken_later = true;
 		for (size_t k = 0; k < route->n_steps; k++)
 			for (size_t m = 0; m < route->steps[k].to.n; m++)
 				mark_named_later(r, route->steps[k].to.item[m]);
 	}
-	return has_one;
 }
 
 bool planner_matches_provider_route(struct planner_pass *r, bool *has_unshared)
@@ -397,6 +398,7 @@ void planner_visit_all(struct planner_pass *r)
 		planner_visit_unrouted(r);
 		visit_routes(r);
 	}
+	find_later_routes(r);
 	planner_visit_last_resort(r);
 	/*
 	 * Reset the routes that no longer page, so that their first step gets its full time if the

@@ -98,7 +98,8 @@ enum waking_status verdicts_predict_pages(struct verdicts *v, const struct monit
 		p = predict_alert_at(wd, ALERT_UNDETERMINED, undetermined_critical_at(w),
 			outage_clock_read(w).failing_at_ms);
 	enum waking_status status = alerts_predict_pages(v->c->alerts, m, &p, out);
-	if (status != WAKING_PLANNED || json_array_size(out) > 0)
+	if ((status != WAKING_PLANNED && status != WAKING_AT_OTHER_HOURS) ||
+		json_array_size(out) > 0)
 		return status;
 	if (is_down || !w->has_votes || unjudged_most_fail(w, &tally))
 		return status;
