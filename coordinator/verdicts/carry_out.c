@@ -298,6 +298,29 @@ static void add_failing_since(const struct watch *w, json_t *quorum)
 		json_object_set_new(quorum, FAILING_SINCE, json_time(clock_to_wall_ms(at_ms)));
 }
 
+static void add_facts_of_kind(
+	struct watched_monitor *wd, const struct watch_action *action, struct alert_facts *facts)
+{
+	facts->unconfirmed = action->kind == ALERT_REGIONAL && wd->w->shared.informs_only;
+	if (action->kind == ALERT_CERTIFICATE && action->type != WATCH_CLOSE) {
+		facts->certificate = certificates_describe(wd);
+		facts->unconfirmed = watch_certificate(wd->w)->is_unconfirmed;
+	}
+	if (action->kind == ALERT_FAILURES) {
+		facts->unconfirmed =
+			failure_share_of(wd->w)->has_alert && !partial_has_critical_alert(wd->w);
+		facts->pattern = partial_has_measured_share(wd->w) ? PATTERN_PARTIAL_OUTAGE
+								   : PATTERN_INTERMITTENT;
+	}
+	if (action->kind == ALERT_DOWN)
+		facts->unconfirmed = wd->w->rule.witnessed && wd->is_excused;
+	if (action->kind == ALERT_UNDETERMINED && action->severity == SEVERITY_CRITICAL)
+		add_failing_since(wd->w, facts->quorum);
+	if (action->type == WATCH_OPEN && action->reason == REASON_SLOW_UNUSUAL)
+		facts->started_wall_ms =
+			clock_to_wall_ms(baselines_slow_since_ms(wd, action->started_at_ms));
+}
+
 /* Collects the evidence for an action, and calls FN with it. */
 static void call_with_facts(struct watched_monitor *wd, const struct monitor *m,
 	const struct watch_action *decided,
@@ -343,24 +366,7 @@ static void call_with_facts(struct watched_monitor *wd, const struct monitor *m,
 	}
 	if (action->type != WATCH_CLOSE && recheck_has_timed_out(wd->w))
 		json_object_set_new(facts.quorum, RECHECK_TIMED_OUT, json_true());
-	facts.unconfirmed = action->kind == ALERT_REGIONAL && wd->w->shared.informs_only;
-	if (action->kind == ALERT_CERTIFICATE && action->type != WATCH_CLOSE) {
-		facts.certificate = certificates_describe(wd);
-		facts.unconfirmed = watch_certificate(wd->w)->is_unconfirmed;
-	}
-	if (action->kind == ALERT_FAILURES) {
-		facts.unconfirmed =
-			failure_share_of(wd->w)->has_alert && !partial_has_critical_alert(wd->w);
-		facts.pattern = partial_has_measured_share(wd->w) ? PATTERN_PARTIAL_OUTAGE
-								  : PATTERN_INTERMITTENT;
-	}
-	if (action->kind == ALERT_DOWN)
-		facts.unconfirmed = wd->w->rule.witnessed && wd->is_excused;
-	if (action->kind == ALERT_UNDETERMINED && action->severity == SEVERITY_CRITICAL)
-		add_failing_since(wd->w, facts.quorum);
-	if (action->type == WATCH_OPEN && action->reason == REASON_SLOW_UNUSUAL)
-		facts.started_wall_ms =
-			clock_to_wall_ms(baselines_slow_since_ms(wd, action->started_at_ms));
+	add_facts_of_kind(wd, action, &facts);
 	facts.reason_code = reason_code_of(wd, action);
 	facts.reason_text = text;
 	if (action->type == WATCH_CHANGE &&
