@@ -95,7 +95,7 @@ static struct failure failure_of(const struct alerts *a, const struct open_alert
 		code = alert->doc.reason.code;
 	enum reason reason = reason_find(code ? code : "");
 
-	if (reason_lacks_response(reason))
+	if (reason_cause(reason) == REASON_CAUSE_NO_RESPONSE)
 		return (struct failure){};
 	json_t *observed = json_block_load(&alert->doc.observed);
 	struct failure failure = {reason, (int)value_int(observed, "status", 0)};

@@ -8,9 +8,11 @@
 static const struct {
 	const char *code;
 	enum reason_class class;
+	enum reason_cause cause;
 	const char *en, *ja;
 } table[] = {
-#define REASON_ROW(e, code, class, en, ja) {code, REASON_CLASS_##class, en, ja},
+#define REASON_ROW(e, code, class, cause, en, ja)                                                  \
+	{code, REASON_CLASS_##class, REASON_CAUSE_##cause, en, ja},
 	REASON_TABLE(REASON_ROW)
 #undef REASON_ROW
 };
@@ -34,37 +36,9 @@ enum reason_class reason_class(enum reason reason)
 	return table[reason].class;
 }
 
-bool reason_lacks_response(enum reason reason)
+enum reason_cause reason_cause(enum reason reason)
 {
-	switch (reason) {
-	/* Connections */
-	case REASON_DNS_UNREACHABLE:
-	case REASON_L3_NO_ROUTE:
-	case REASON_L3_HOST_UNREACHABLE:
-	case REASON_L3_PROHIBITED:
-	case REASON_L3_TTL_EXCEEDED:
-	case REASON_L3_FRAGMENTATION_NEEDED:
-	case REASON_L3_NO_REPLY:
-	case REASON_TCP_REFUSED:
-	case REASON_TCP_RESET:
-	case REASON_TCP_CLOSED_EARLY:
-	case REASON_TCP_FAILED:
-	case REASON_UDP_REFUSED:
-	case REASON_TLS_CLOSED_EARLY:
-	case REASON_HTTP_NO_RESPONSE:
-	/* Timeouts */
-	case REASON_DNS_TIMEOUT:
-	case REASON_TCP_TIMEOUT:
-	case REASON_UDP_NO_ANSWER:
-	case REASON_TLS_TIMEOUT:
-	case REASON_HTTP_TIMEOUT:
-	case REASON_BROWSER_TIMEOUT:
-	case REASON_CONTENT_TIMEOUT:
-	case REASON_PROGRAM_TIMEOUT:
-		return true;
-	default:
-		return false;
-	}
+	return (unsigned)reason < REASON_COUNT ? table[reason].cause : REASON_CAUSE_NONE;
 }
 
 const char *reason_text_en(enum reason reason)

@@ -26,34 +26,7 @@ void dispute_resolve_policy(const struct quorum_policy *policy, struct watch_rul
 
 bool dispute_is_path_error(const struct vote *vote)
 {
-	if (reason_lacks_response((enum reason)vote->reason))
-		return true;
-	switch ((enum reason)vote->reason) {
-	/* Names: each probe has its own resolver. */
-	case REASON_DNS_NXDOMAIN:
-	case REASON_DNS_NO_ADDRESS:
-	case REASON_DNS_SERVFAIL:
-	case REASON_DNS_REFUSED:
-	case REASON_DNS_BAD_RESPONSE:
-	case REASON_DNS_FORBIDDEN_ADDRESS:
-	case REASON_DNS_TRUNCATED:
-	/* A proxy is part of the path. */
-	case REASON_HTTP_PROXY:
-	/* Thresholds that a bad path can cross, with `counts_as: down` */
-	case REASON_L3_LOSS:
-	case REASON_SLOW_RESPONSE:
-	case REASON_SLOW_CONNECT:
-	case REASON_SLOW_RTT:
-	case REASON_SLOW_JITTER:
-	case REASON_SLOW_PAINT:
-	/* Bans */
-	case REASON_TCP_SERVICE_REFUSED:
-	case REASON_NTP_REFUSED:
-	case REASON_HTTP_CHALLENGE:
-		return true;
-	default:
-		return vote->refusal != REFUSAL_NONE;
-	}
+	return reason_cause(vote->reason) >= REASON_CAUSE_PATH || vote->refusal != REFUSAL_NONE;
 }
 
 /* ---- what the seats say */

@@ -45,8 +45,7 @@ int64_t sampling_period_ms(const struct watch *w)
 
 bool sampling_is_rejected(const struct vote *vote)
 {
-	return vote_is_ban(vote) || vote->reason == REASON_TCP_SERVICE_REFUSED ||
-	       vote->reason == REASON_NTP_REFUSED;
+	return vote_is_ban(vote) || reason_cause(vote->reason) == REASON_CAUSE_REJECTION;
 }
 
 bool sampling_is_resting(const struct sampling_rest *rest, int64_t now_ms)
