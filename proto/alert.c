@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "proto/alert.h"
 
+#include "proto/alert_former.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -20,6 +21,7 @@ _Static_assert(sizeof(enum alert_kind) == sizeof(int), "FIELD_ENUM is an int");
 #define TEXT(key, member, how)  ROW(key, member, .type = FIELD_STRING, .max = TEXT_MAX_BYTES, .flags = (how))
 #define TIME(key, member, how)  ROW(key, member, .type = FIELD_TIME, .flags = (how))
 #define BLOCK(key, member, how) ROW(key, member, .type = FIELD_CUSTOM, .custom = &json_block_custom, .flags = (how))
+#define COUNT(key, member)      ROW(key, member, .type = FIELD_INT, .flags = FIELD_SPARSE, .fallback = "0")
 #define OTHERS BLOCK("", others, FIELD_OTHERS)
 #define SCHEMA(title, table) {.name = (title), .fields = (table), .n_fields = ARRAY_LEN(table), .size_bytes = sizeof(struct OF)}
 
@@ -33,7 +35,8 @@ const struct schema alert_monitor_schema = SCHEMA("alert_monitor", monitor_field
 
 #define OF alert_probe
 static const struct field probe_fields[] = {
-	ROW("id", id, .type = FIELD_ID), TEXT("name", name, 0), TEXT("region", region, 0), TEXT("fault", fault, 0), OTHERS};
+	ROW("id", id, .type = FIELD_ID), TEXT("name", name, 0), TEXT("region", region, 0), TEXT("fault", fault, 0),
+	COUNT("silent", silent), COUNT("total", total), OTHERS};
 const struct schema alert_probe_schema = SCHEMA("alert_probe", probe_fields);
 #undef OF
 
@@ -47,7 +50,8 @@ const struct schema alert_objective_schema = SCHEMA("alert_objective", objective
 #define OF alert_reason
 static const struct field reason_fields[] = {
 	TEXT("code", code, 0), TEXT("text", text, 0), ROW("blocked", blocked, .type = FIELD_BOOL), TEXT("class", class, 0),
-	TEXT("ja", ja, 0), TEXT("pattern", pattern, 0), ROW("unconfirmed", unconfirmed, .type = FIELD_BOOL), OTHERS};
+	TEXT("ja", ja, 0), TEXT("pattern", pattern, 0), ROW("unconfirmed", unconfirmed, .type = FIELD_BOOL),
+	COUNT("status", status), ROW("packet_loss", packet_loss, .type = FIELD_BOOL), OTHERS};
 static const struct schema reason_schema = SCHEMA("alert_reason", reason_fields);
 #undef OF
 
@@ -139,6 +143,7 @@ bool alert_decode(const json_t *document, struct alert *out)
 	bool valid = schema_decode(&alert_schema, SCHEMA_WIRE, document ? document : json_null(),
 			     out, &problems) == 0;
 	complete_enums(out);
+	alert_former_complete(out);
 	return valid;
 }
 

@@ -26,6 +26,7 @@ struct alert_monitor {
 struct alert_probe {
 	struct id id;
 	char *name, *region, *fault;
+	int64_t silent, total; /* numbers of probes, with the fault "sight"; otherwise 0 */
 	struct json_block others;
 };
 
@@ -45,9 +46,11 @@ struct alert_objective {
 struct alert_reason {
 	/* Of a check (quorate/reason.h), or of the coordinator, such as "quorum.flapping". */
 	char *code;
-	char *text;    /* a description of the finding */
-	char *pattern; /* of a failures alert, one of the above; NULL: 0.6.0 or older wrote it */
-	bool blocked;  /* the target blocks all seats */
+	char *text;       /* a description of the finding */
+	char *pattern;    /* of a failures alert, one of the above; NULL: 0.6.0 or older wrote it */
+	int64_t status;   /* of the reason http.status; 0: it is another reason, or not known */
+	bool packet_loss; /* a failures alert is about lost pings */
+	bool blocked;     /* the target blocks all seats */
 	/* The alert only informs: one seat saw its certificate, or its seats fail together. */
 	bool unconfirmed;
 	char *class, *ja; /* of the reason of a check: its class, and its Japanese sentence */

@@ -231,6 +231,8 @@ static const struct field result_fields[] = {
 		.doc = "Of each threshold that was crossed."},
 	{.name = "phases", .type = FIELD_OBJECT, .offset = OF(phases), .sub = &phases_schema, .doc = "How long each phase took."},
 	TEXT(address, ADDRESS_MAX, "The address and port that were connected to."),
+	TEXT(reported_by, ADDRESS_MAX, "The router or host whose ICMP error made the check fail."),
+	TEXT(forbidden, ADDRESS_MAX, "The address of the target's name, if the probe may not contact it."),
 	INT(status, 0, 999, "Status code."),
 	INT(bytes, 0, COUNT_MAX, "Bytes of the body."),
 	INT(decoded_bytes, 0, COUNT_MAX, "Bytes of the body after decompression, with `request.compression` or if it was decompressed."),

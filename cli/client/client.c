@@ -365,18 +365,6 @@ static bool is_unknown_request(int status, const char *detail)
 	return detail && start && strncmp(detail, start, strlen(start)) == 0;
 }
 
-static void say_other_defaults(struct client *c)
-{
-	json_t *status = NULL;
-
-	(void)!client_request(c, "GET", "/api/v1/status", NULL, &status);
-	client_say(c,
-		"the coordinator has version %s, whose defaults differ from those of this program (%s), so nothing was changed; "
-		"upgrade the coordinator, or use the program of its version",
-		value_text(status, "version", "?"), version_of_build);
-	json_decref(status);
-}
-
 void client_print_problem(struct client *c, int status, const json_t *answer)
 {
 	const json_t *errors = value_at(answer, "errors");
@@ -386,10 +374,6 @@ void client_print_problem(struct client *c, int status, const json_t *answer)
 
 	if (status == 401) {
 		say_unauthorized(c);
-		return;
-	}
-	if (is_unknown_request(status, detail) && strstr(detail, "'defaults'")) {
-		say_other_defaults(c);
 		return;
 	}
 	fputs("quorate: ", c->err);

@@ -22,8 +22,6 @@
 #include <stdio.h>
 
 #define ANSWER_MAX_BYTES (64u << 20)
-/* The query of a request that creates objects. A coordinator with older defaults rejects it. */
-#define CURRENT_DEFAULTS "?defaults=" DEFAULTS_RELEASE
 
 struct args;
 struct client;

@@ -31,7 +31,7 @@ void cli_print_deliveries(struct cli *cli, const char *alert)
 	json_t *response = NULL, *one;
 	struct table *t;
 	size_t i;
-	/* Older coordinators lack this route. */
+
 	if (client_request(cli->client, "GET", path, NULL, &response) == 200 &&
 		json_array_size(value_at(response, "items")) > 0) {
 		t = table_new(headers);

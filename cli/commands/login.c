@@ -124,8 +124,7 @@ static void print_link(struct cli *cli, const json_t *link)
 
 static int command_dashboard(struct cli *cli, const struct args *args)
 {
-	/* An older coordinator accepts no body. */
-	json_t *body = args_has(args, "stay") ? json_pack("{s:b}", "stay", true) : NULL;
+	json_t *body = json_pack("{s:b}", "stay", args_has(args, "stay"));
 
 	return cli_show(cli, cli_call(cli, body, "POST /session/link"), print_link);
 }

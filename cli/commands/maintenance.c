@@ -222,13 +222,8 @@ int cli_add_coverage(struct cli *cli, const char *request,
 
 	if (!body)
 		return CLI_USAGE;
-	/* At the previous release, named monitors can still be silenced during an outage. */
-	bool is_plain = !value_at(body, "services") && !value_at(body, "labels") &&
-			!value_at(body, "every");
-	char *call = mem_printf("%s%s", request, is_plain ? "" : CURRENT_DEFAULTS);
-	json_t *response = cli_call(cli, body, call);
+	json_t *response = cli_call(cli, body, request);
 
-	free(call);
 	cli_show(cli, json_incref(response), print);
 	cli_note_covered(cli, response);
 	return cli_finish(response);

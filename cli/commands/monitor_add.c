@@ -92,9 +92,8 @@ static int post(struct cli *cli, const json_t *monitor, struct files *files, jso
 {
 	struct client *client = cli_client(cli);
 	json_t *answer = NULL;
-	int status = client ? client_request(client, "POST", "/api/v1/monitors" CURRENT_DEFAULTS,
-				      monitor, &answer)
-			    : -1;
+	int status =
+		client ? client_request(client, "POST", "/api/v1/monitors", monitor, &answer) : -1;
 	bool done = status >= 200 && status <= 299;
 
 	if (done)
@@ -126,7 +125,7 @@ static bool exceeds_quota(struct cli *cli, json_t *monitors)
 	if (client)
 		(void)!client_request(client, "POST", "/api/v1/apply", body, &response);
 	json_array_foreach (value_at(response, "errors"), i, error)
-		if (!exceeds && strstr(value_text(error, "message", ""), "quotas.")) {
+		if (!exceeds && text_same(value_text(error, "code", NULL), "quota")) {
 			exceeds = true;
 			cli_fail(cli, "%s", value_text(error, "message", ""));
 			cli_fail(cli, "the %zu %s a quota, so no monitor was created",

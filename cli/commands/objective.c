@@ -62,7 +62,7 @@ static int command_objective_add(struct cli *cli, const struct args *args)
 	if (!body)
 		return CLI_USAGE;
 	json_object_set_new(body, "name", json_string(args->operand[0]));
-	json_t *response = cli_call(cli, body, "POST /objectives" CURRENT_DEFAULTS);
+	json_t *response = cli_call(cli, body, "POST /objectives");
 	if (!response)
 		return CLI_FAILED;
 	if (cli->json)

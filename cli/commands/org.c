@@ -94,7 +94,7 @@ static int command_org_add(struct cli *cli, const struct args *args)
 		json_decref(body);
 		return CLI_USAGE;
 	}
-	json_t *response = cli_call(cli, body, "POST /organizations" CURRENT_DEFAULTS);
+	json_t *response = cli_call(cli, body, "POST /organizations");
 
 	cli_print_warnings(cli, args->operand[0], response);
 	return cli_confirm(cli, response, "Organization %s is registered.", args->operand[0]);

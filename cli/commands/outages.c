@@ -63,67 +63,33 @@ static void print_table(struct cli *cli, const json_t *list)
 		cli_print_table(cli, columns, value_at(list, "items"), add_row);
 }
 
-/* Takes MONITORS, a list, and asks for the outages of each. Returns a new list like that of all
- * monitors; NULL after printing an error. TO may be NULL. */
-static json_t *fetch_each(struct cli *cli, json_t *monitors, const char *from, const char *to)
+/* The outages of the monitor NAME, as a new list like that of all monitors; NULL after printing an
+ * error. TO may be NULL. */
+static json_t *fetch_of_monitor(struct cli *cli, const char *name, const char *from, const char *to)
 {
-	json_t *all = monitors ? json_pack("{s:[]}", "items") : NULL, *monitor, *outage;
-	size_t i, k;
+	json_t *monitor = cli_call(cli, NULL, "GET /monitors/%s", name), *outage;
+	json_t *list = monitor ? cli_list(cli, 0, "GET /monitors/%s/outages?from=%s&to=%s",
+					 value_text(monitor, "id", ""), from, to)
+			       : NULL;
+	size_t i;
 
-	json_array_foreach (json_object_get(monitors, "items"), i, monitor) {
-		json_t *list = cli_list(cli, 0, "GET /monitors/%s/outages?from=%s&to=%s",
-			value_text(monitor, "id", ""), from, to);
-		json_array_foreach (json_object_get(list, "items"), k, outage) {
-			json_object_set_new(outage, "organization",
-				json_string(
-					value_text(monitor, "organization", ORGANIZATION_DEFAULT)));
-			json_object_set(outage, "monitor", json_object_get(monitor, "name"));
-			json_object_set(outage, "monitor_id", json_object_get(monitor, "id"));
-			json_array_append(json_object_get(all, "items"), outage);
-		}
-		if (cli_finish(list) != CLI_OK) {
-			json_decref(all);
-			all = NULL;
-			break;
-		}
+	json_array_foreach (json_object_get(list, "items"), i, outage) {
+		json_object_set_new(outage, "organization",
+			json_string(value_text(monitor, "organization", ORGANIZATION_DEFAULT)));
+		json_object_set(outage, "monitor", json_object_get(monitor, "name"));
+		json_object_set(outage, "monitor_id", json_object_get(monitor, "id"));
 	}
-	json_decref(monitors);
-	return all;
-}
-
-/* Returns the HTTP status of the list of all outages, or -1 after printing an error. The period is
- * empty, so the request costs little. */
-static int try_list(struct cli *cli, const char *from)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/reports/outages?from=%s&to=%s", from, from);
-	json_t *response = NULL;
-	int status = client ? client_request(client, "GET", path, NULL, &response) : -1;
-
-	json_decref(response);
-	free(path);
-	return status;
+	json_decref(monitor);
+	return list;
 }
 
 static json_t *fetch_outages(
 	struct cli *cli, const struct args *args, const char *from, const char *to)
 {
-	const char *organization = args_value(args, "org");
-
-	if (args->n_operands > 0) {
-		json_t *monitor = cli_call(cli, NULL, "GET /monitors/%s", args->operand[0]);
-		return fetch_each(
-			cli, monitor ? json_pack("{s:[o]}", "items", monitor) : NULL, from, to);
-	}
-	int status = try_list(cli, from);
-	if (status == -1)
-		return NULL;
-	/* The previous release, 0.10.0, may run during an upgrade or after a rollback. */
-	if (status == 404)
-		return fetch_each(cli,
-			cli_list(cli, 0, "GET /monitors?organization=%s", organization), from, to);
+	if (args->n_operands > 0)
+		return fetch_of_monitor(cli, args->operand[0], from, to);
 	return cli_list(cli, 0, "GET /reports/outages?from=%s&to=%s&organization=%s&limit=500",
-		from, to, organization);
+		from, to, args_value(args, "org"));
 }
 
 static int command_report_outages(struct cli *cli, const struct args *args)

@@ -101,8 +101,7 @@ static int command_probe_drain(struct cli *cli, const struct args *args)
 	if (!probe)
 		return CLI_FAILED;
 	const json_t *seat = value_at(probe, "lose_seat"), *checks = value_at(probe, "lose_checks");
-	/* Older coordinators do not report the losses. */
-	bool is_replaced = value_int(seat, "count", -1) == 0 && value_int(checks, "count", -1) == 0;
+	bool is_replaced = value_int(seat, "count", 0) == 0 && value_int(checks, "count", 0) == 0;
 
 	if (cli->json)
 		cli_print_json(cli, probe);

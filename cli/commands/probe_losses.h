@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Every command that removes probes names the monitors that depend on them. Older coordinators do
- * not report these. */
+/* Every command that removes probes names the monitors that depend on them. */
 #ifndef QUORATE_CLI_PROBE_LOSSES_H
 #define QUORATE_CLI_PROBE_LOSSES_H
 

@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-/* NULL after any error, since older coordinators lack some of these paths. Frees PATH. */
+/* NULL after any error, which only omits details from the output. Frees PATH. */
 static json_t *fetch(struct cli *cli, char *path)
 {
 	json_t *response = NULL;

@@ -162,7 +162,7 @@ static int command_report_exclude(struct cli *cli, const struct args *args)
 		return CLI_USAGE;
 	if (args_has(args, "status-pages"))
 		json_object_set_new(body, "status_pages", json_true());
-	json_t *response = cli_call(cli, body, "POST /exclusions" CURRENT_DEFAULTS);
+	json_t *response = cli_call(cli, body, "POST /exclusions");
 	if (!response)
 		return CLI_FAILED;
 	if (cli->json)

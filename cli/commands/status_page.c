@@ -244,8 +244,7 @@ static int command_status_page_add(struct cli *cli, const struct args *args)
 	json_t *body = json_pack("{s:s}", "name", args->operand[0]);
 
 	if (read_options(cli, args, body) == 0)
-		return cli_show(cli, cli_call(cli, body, "POST /status-pages" CURRENT_DEFAULTS),
-			print_page);
+		return cli_show(cli, cli_call(cli, body, "POST /status-pages"), print_page);
 	json_decref(body);
 	return CLI_USAGE;
 }

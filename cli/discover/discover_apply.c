@@ -97,8 +97,8 @@ static int apply_part(struct scan *scan, json_t *part, char why[DISCOVER_WHY_SIZ
 	size_t i;
 
 	for (int tries = 0; json_array_size(part) > 0; tries++) {
-		status = discover_client_request(scan->options->api, "POST",
-			"/api/v1/apply" CURRENT_DEFAULTS, body, &response, why);
+		status = discover_client_request(
+			scan->options->api, "POST", "/api/v1/apply", body, &response, why);
 		if (status != 422 || !drop_rejected(scan, part, response))
 			break;
 		/* Something is wrong with all of them, for example a region that does not exist. */

@@ -227,13 +227,6 @@ static bool is_fixed(const json_t *value, const struct discovered_target *sample
 	return fixed;
 }
 
-/* Whether the monitor has no such option, whatever the value is. */
-static bool is_unknown_option_error(const struct problem *problem)
-{
-	return strncmp(problem->message, "unknown option", 14) == 0 ||
-	       strncmp(problem->message, "not an option", 13) == 0;
-}
-
 /* Reports the problems of the monitor for a sample target, except in values that come from the
  * target. */
 static void check_monitor(const json_t *template, const struct discovered_target *sample,
@@ -250,7 +243,7 @@ static void check_monitor(const json_t *template, const struct discovered_target
 	for (size_t i = 0; i < found.n; i++) {
 		const char *inner = found.item[i].path + strlen(path);
 
-		if (is_unknown_option_error(&found.item[i]) ||
+		if (found.item[i].kind == PROBLEM_UNKNOWN_OPTION ||
 			is_fixed(value_in(template, inner + (*inner == '.')), sample))
 			problems_add(problems, found.item[i].path, "%s", found.item[i].message);
 	}

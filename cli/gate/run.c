@@ -114,11 +114,6 @@ static bool evaluate_response(struct run *run, struct job *j, const struct pool_
 		set_error(j->test, r->error);
 		return is_unavailable(r);
 	}
-	/* An older coordinator omits the regions that it could not ask. */
-	if (!json_is_array(value_at(r->body, "votes"))) {
-		set_error(j->test, "the coordinator is too old for 'quorate test'; upgrade it");
-		return false;
-	}
 	json_decref(j->test->trial);
 	j->test->trial = json_incref(r->body);
 	j->repeatable = json_is_false(value_at(r->body, "changes_target"));

@@ -53,6 +53,7 @@ struct alert_facts {
 	const char *reason_code, *reason_text;
 	bool blocked;        /* with a reason: the target refuses all seats */
 	bool unconfirmed;    /* with a reason: the alert only informs, see struct alert_reason */
+	bool packet_loss;    /* with a reason: see struct alert_reason */
 	const char *pattern; /* with a reason: see struct alert_reason */
 	json_t *certificate; /* struct alert_certificate */
 	int64_t started_wall_ms; /* UNSET: as it was */

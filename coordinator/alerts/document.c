@@ -134,6 +134,15 @@ static void set_reason(struct alert_reason *out, const char *code, const char *t
 	json_block_set(&out->others, NULL);
 }
 
+static void take_reason(struct alert_reason *out, const struct alert_facts *f)
+{
+	bool has_status = reason_find(f->reason_code) == REASON_HTTP_STATUS;
+
+	set_reason(out, f->reason_code, f->reason_text, f->blocked);
+	out->status = has_status ? value_int(f->observed, "status", 0) : 0;
+	out->packet_loss = f->packet_loss;
+}
+
 static bool has_new_reason(const struct alert *doc, const struct alert_facts *f)
 {
 	if (!f->reason_code)
@@ -224,6 +233,8 @@ static void record_opening(struct alert *doc)
 	o->severity = doc->severity;
 	if (doc->reason.code)
 		set_reason(&o->reason, doc->reason.code, doc->reason.text, doc->reason.blocked);
+	o->reason.status = doc->reason.status;
+	o->reason.packet_loss = doc->reason.packet_loss;
 	o->reason.unconfirmed = doc->reason.unconfirmed;
 	mem_set(&o->reason.pattern, doc->reason.pattern);
 	json_block_copy(&o->quorum, &doc->quorum);
@@ -287,7 +298,7 @@ void alert_fill_document(struct alerts *a, struct open_alert *alert, const struc
 	set_part(&alert_objective_schema, &doc->objective, f->objective);
 	set_part(&alert_certificate_schema, &doc->certificate, f->certificate);
 	if (f->reason_code) {
-		set_reason(&doc->reason, f->reason_code, f->reason_text, f->blocked);
+		take_reason(&doc->reason, f);
 		doc->reason.unconfirmed = f->unconfirmed;
 		mem_set(&doc->reason.pattern, f->pattern);
 	}
@@ -432,7 +443,7 @@ bool alert_refresh_document(struct open_alert *alert, const struct alert_facts *
 		part_equals(&alert_objective_schema, &doc->objective, f->objective))
 		return false;
 	record_opening(doc);
-	set_reason(&doc->reason, f->reason_code, f->reason_text, f->blocked);
+	take_reason(&doc->reason, f);
 	set_part(&alert_objective_schema, &doc->objective, f->objective);
 	set_block(&doc->monitors, f->monitors);
 	return true;

@@ -97,9 +97,11 @@ static void say_keys(const char *folder, bool secret_key, bool link_key)
  * writes. */
 static void remove_backup(const char *folder)
 {
-	for (size_t i = 0; i <= backup_files_n; i++) {
-		char *path = mem_printf(
-			"%s/%s", folder, i < backup_files_n ? backup_files[i].name : NUMBER);
+	static const char *const further[] = {NUMBER, "wake_after" /* up to 0.11.0 */};
+
+	for (size_t i = 0; i < backup_files_n + ARRAY_LEN(further); i++) {
+		char *path = mem_printf("%s/%s", folder,
+			i < backup_files_n ? backup_files[i].name : further[i - backup_files_n]);
 
 		(void)unlink(path);
 		free(path);

@@ -27,7 +27,6 @@ const struct backup_file backup_files[] = {
 	{"door.crt", false, false, false, "the certificate of the link key"},
 	{"acme.json", false, true, false, "the ACME account, and the keys of its certificates"},
 	{"admin.key", false, true, false, "an API key with the role admin"},
-	{"wake_after", false, false, false, "the wake_after of Compose, for a rollback to 0.10.0"},
 	{"results.db", true, false, true, NULL},
 	{"state.db", true, false, true, NULL},
 };

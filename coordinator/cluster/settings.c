@@ -50,7 +50,7 @@ json_t *settings_digests(const struct coordinator_conf *conf)
 	char wait[DURATION_TEXT_SIZE];
 	size_t i;
 
-	/* The previous release does not wait if it omits this key. */
+	/* 0.11.0 digests this key also at its default, and a rolling upgrade compares with that. */
 	json_object_set_new(
 		all, "wake_after", json_string(duration_format(conf->wake_after_ms, wait)));
 	for (i = 0; i < ARRAY_LEN(shared_keys); i++)

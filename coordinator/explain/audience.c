@@ -121,7 +121,7 @@ static json_t *finding_detail(const json_t *text, const json_t *finding)
 
 static const struct shown reason_shown[] = {{.name = "code"}, {.name = "text", .make = reason_text},
 	{.name = "class"}, {.name = "ja"}, {.name = "blocked"}, {.name = "pattern"},
-	{.name = "unconfirmed"}, {0}};
+	{.name = "status"}, {.name = "packet_loss"}, {.name = "unconfirmed"}, {0}};
 
 static const struct shown certificate_shown[] = {{.name = "fingerprint"}, {.name = "name"},
 	{.name = "expires_at"}, {.name = "region"}, {.name = "partial"}, {.name = "intermittent"},

@@ -177,8 +177,8 @@ bool order_log_has_after(const struct order_log *log, int64_t since)
 	return log->by_monitor && newest(log)->revision > since;
 }
 
-static void add_assignment(struct orders *orders, const struct order_log *log,
-	struct registry *registry, const struct order *order, struct monitor *m, int64_t wall_ms)
+static void add_assignment(struct orders *orders, struct registry *registry,
+	const struct order *order, struct monitor *m, int64_t wall_ms)
 {
 	struct assignment *all =
 		mem_resize(orders->assign.item, orders->assign.n + 1, sizeof(*all));
@@ -188,9 +188,6 @@ static void add_assignment(struct orders *orders, const struct order_log *log,
 
 	orders->assign.item = all;
 	a->monitor = registry_monitor_for_voters(registry, m);
-	/* A probe of 0.10.0 would reject the monitor, and the monitor would lose its vote. */
-	if (!log->knows_post_quantum)
-		json_object_del(json_object_get(a->monitor, "request"), "post_quantum");
 	a->assignment = order->revision;
 	a->early_in_ms = order->early_in_ms;
 	a->next_in_ms = order->is_trial ? 0 : assign_next_in_ms(phase_ms, m->interval_ms, wall_ms);
@@ -237,7 +234,7 @@ static char *encode_some(struct order_log *log, struct registry *registry, int64
 	for (; order && limit > 0; order = order->hh.next, limit--) {
 		struct monitor *m = monitor_of(order, registry);
 		if (m)
-			add_assignment(orders, log, registry, order, m, wall_ms);
+			add_assignment(orders, registry, order, m, wall_ms);
 		else
 			add_drop(orders, order);
 		orders->revision = order->revision;

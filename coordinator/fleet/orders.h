@@ -28,8 +28,7 @@ struct order_log {
 	struct order *by_monitor; /* its list is the log, in the order of the revisions */
 	int64_t revision;         /* of the newest change */
 	int n_assigned;
-	bool knows_post_quantum; /* the probe has announced it */
-	int64_t forgotten;       /* no order up to this revision is dropped */
+	int64_t forgotten; /* no order up to this revision is dropped */
 	/* Where the last search for a revision ended, since the next one is usually near. NULL: before the oldest order. */
 	struct order *cursor;
 	int64_t n_visits; /* the orders that searches have passed; tests bound it */

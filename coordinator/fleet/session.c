@@ -86,7 +86,6 @@ static void begin_session(struct connected_probe *m, struct hello *hello)
 	}
 	schema_clear(&hello_schema, &m->hello);
 	m->hello = *hello;
-	m->orders.knows_post_quantum = hello->capabilities.post_quantum;
 	memset(hello, 0, sizeof(*hello));
 	explicit_bzero(m->hello.token, strlen(m->hello.token));
 	rand_hex(m->session, (SESSION_TEXT_SIZE - 1) / 2);

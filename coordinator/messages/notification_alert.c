@@ -54,28 +54,16 @@ bool notification_names_start(const struct alert *alert)
 	return alert->kind != ALERT_FORECAST;
 }
 
-/* Parses the numbers of SILENT and of ALL probes from the reason text of a mass silence alert; no
- * field has them. */
-static bool count_silent(const struct alert *alert, long *silent, long *all)
-{
-	char *rest;
-	if (!text_same(alert->reason.code, "probe.sight") || !alert->reason.text)
-		return false;
-	*silent = strtol(alert->reason.text, &rest, 10);
-	*all = strncmp(rest, " of ", 4) == 0 ? strtol(rest + 4, NULL, 10) : 0;
-	return *silent > 1 && *all >= *silent;
-}
-
 static char *format_probes(const struct notification *n, bool leading)
 {
 	const struct alert *alert = &n->event.alert;
 	const char *article = leading ? "The" : "the",
 		   *name = notification_or_unknown(alert->probe.name);
-	long silent, all;
+	long silent = (long)alert->probe.silent, all = (long)alert->probe.total;
 	if (!notification_is_about_fleet(alert))
 		return is_japanese(n) ? mem_printf("プローブ%s", name)
 				      : mem_printf("%s probe %s", article, name);
-	if (!leading || notification_is_closed(n) || !count_silent(alert, &silent, &all))
+	if (!leading || notification_is_closed(n) || silent < 2 || all < silent)
 		return is_japanese(n) ? mem_strdup("プローブ") : mem_printf("%s probes", article);
 	if (silent == all)
 		return mem_printf(is_japanese(n) ? "%ld台すべてのプローブ" : "All %ld probes", all);
@@ -106,8 +94,8 @@ const char *notification_seat_noun(const struct notification *n, const struct al
 
 char *notification_format_reason(const struct notification *n)
 {
-	long silent, all;
-	if (count_silent(&n->event.alert, &silent, &all) && silent == all)
+	const struct alert_probe *probes = &n->event.alert.probe;
+	if (probes->silent > 1 && probes->silent == probes->total)
 		return mem_strdup(
 			is_japanese(n) ? "何も監視できていません" : "nothing is being monitored");
 	return short_reason(

@@ -28,8 +28,11 @@ bool one_seat_decides(const struct alert *alert)
 
 bool one_seat_is_silent(const struct alert *alert)
 {
-	return alert->kind == ALERT_UNDETERMINED && alert->reason.text &&
-	       strstr(alert->reason.text, SAY_NO_VOTES) && one_seat_decides(alert);
+	json_t *quorum = alert->kind == ALERT_UNDETERMINED ? json_block_load(&alert->quorum) : NULL;
+	bool is_silent = is_one_seat(quorum) && value_int(quorum, "counted.absent", 1) == 1;
+
+	json_decref(quorum);
+	return is_silent;
 }
 
 /* The first of VOTES whose probe has reported why it cannot run the check; NULL: there is none. */

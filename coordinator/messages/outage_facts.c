@@ -41,13 +41,12 @@ bool outage_facts_is_partial(const struct alert *alert)
 		return text_same(alert->reason.pattern, PATTERN_PARTIAL_OUTAGE);
 	/* Alerts and queued messages of 0.6.0 have only its sentence. */
 	return alert->kind == ALERT_FAILURES && alert->reason.text &&
-	       strstr(alert->reason.text, " of requests failed");
+	       strstr(alert->reason.text, SAY_REQUESTS);
 }
 
 bool outage_facts_is_loss(const struct alert *alert)
 {
-	return alert->kind == ALERT_FAILURES && alert->reason.text &&
-	       strstr(alert->reason.text, SAY_PACKETS);
+	return alert->reason.packet_loss;
 }
 
 bool outage_facts_follows_ban(const struct alert *alert)

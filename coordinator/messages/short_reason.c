@@ -30,26 +30,15 @@ static char *format_figures(
 	return out;
 }
 
-/* The status code that TEXT names; 0: none. */
-static int status_in(const char *text)
-{
-	while (text && (text = strstr(text, "status "))) {
-		text += strlen("status ");
-		if (strspn(text, "0123456789") == 3)
-			return (int)strtol(text, NULL, 10);
-	}
-	return 0;
-}
-
-/* The sentence of a check's reason, or the HTTP STATUS (0: unknown) if that is the reason. */
+/* The sentence of a check's reason, or the HTTP status if that is the reason. */
 static char *format_check_reason(const struct alert *alert, const struct alert_reason *of,
-	int status, enum notification_language language)
+	enum notification_language language)
 {
 	enum reason reason = of->code ? reason_find(of->code) : REASON_COUNT;
 	bool ja = language == NOTIFICATION_JAPANESE;
 
-	if (reason == REASON_HTTP_STATUS && status != 0)
-		return mem_printf(ja ? "ステータス%d" : "status %d", status);
+	if (reason == REASON_HTTP_STATUS && of->status != 0)
+		return mem_printf(ja ? "ステータス%d" : "status %d", (int)of->status);
 	/* The sentence for a crossed threshold only repeats the kind. */
 	if (reason == REASON_COUNT || reason_class(reason) != REASON_CLASS_DOWN ||
 		notification_has_own_words(alert->kind, of->code))
@@ -66,8 +55,9 @@ static char *format_current_outage(const struct alert *alert, enum notification_
 	json_t *votes = json_block_load(&alert->votes);
 	const json_t *vote = outage_facts_vote(votes);
 	char *code = mem_strdup(value_text(vote, "reason", NULL));
-	char *words = format_check_reason(alert, &(struct alert_reason){.code = code},
-		(int)value_int(vote, "status", 0), language);
+	char *words = format_check_reason(alert,
+		&(struct alert_reason){.code = code, .status = value_int(vote, "status", 0)},
+		language);
 
 	free(code);
 	json_decref(votes);
@@ -82,7 +72,7 @@ char *short_reason_shared(const struct alert *alert, enum notification_language 
 
 	if (outage || (outage = notification_hosts_failing(alert, language)))
 		return outage;
-	return format_check_reason(alert, &alert->reason, status_in(alert->reason.text), language);
+	return format_check_reason(alert, &alert->reason, language);
 }
 
 char *short_reason(const struct alert *alert, const char *noun, enum notification_language language)
@@ -93,16 +83,8 @@ char *short_reason(const struct alert *alert, const char *noun, enum notificatio
 	if (outage || (outage = notification_hosts_failing(alert, language)))
 		return outage;
 	char *figures = format_figures(&alert->reason, noun, language);
-	int status = status_in(alert->reason.text);
 
-	if (figures)
-		return figures;
-	if (status == 0) { /* the text of a regional alert only names its regions */
-		json_t *observed = json_block_load(&alert->observed);
-		status = (int)value_int(observed, "status", 0);
-		json_decref(observed);
-	}
-	return format_check_reason(alert, &alert->reason, status, language);
+	return figures ? figures : format_check_reason(alert, &alert->reason, language);
 }
 
 char *short_reason_constant(
@@ -123,6 +105,5 @@ char *short_reason_constant(
 				? format_figures(first, noun, language)
 				: NULL;
 
-	return figures ? figures
-		       : format_check_reason(alert, first, status_in(first->text), language);
+	return figures ? figures : format_check_reason(alert, first, language);
 }

@@ -54,15 +54,15 @@ int check_rates_weight(const struct monitor *m)
 
 void check_rates_change(struct check_rates **loads, const struct monitor *m, int sign)
 {
-	char host[MONITOR_HOST_SIZE];
+	struct limited_hosts hosts;
 	int64_t each_rate =
 		m->enabled && !check_traits(m->type)->witnessed
 			? sign * 60000 * RATE_ONE / m->interval_ms * check_rates_weight(m)
 			: 0;
 
-	for (int i = 0; each_rate != 0 && i < monitor_count_hosts(m); i++) {
-		monitor_limited_host(m, i, host);
-		struct check_rates *load = check_rates_of(loads, host);
+	monitor_limited_hosts(m, &hosts);
+	for (int i = 0; each_rate != 0 && i < hosts.n; i++) {
+		struct check_rates *load = check_rates_of(loads, hosts.name[i]);
 
 		load->each_rate += each_rate;
 		load->all_rate += each_rate * m->quorum.seats * m->quorum.per_seat;
@@ -157,11 +157,11 @@ static void check_host(struct registry *r, struct check_rates *changes, const st
 void check_rates_check(struct registry *r, struct check_rates *changes, const struct monitor *m,
 	const char *base, struct problems *p)
 {
-	char path[REGISTRY_PATH_BYTES], host[MONITOR_HOST_SIZE];
+	char path[REGISTRY_PATH_BYTES];
+	struct limited_hosts hosts;
 
 	registry_path(path, base, "interval");
-	for (int i = 0; i < monitor_count_hosts(m); i++) {
-		monitor_limited_host(m, i, host);
-		check_host(r, changes, m, host, path, p);
-	}
+	monitor_limited_hosts(m, &hosts);
+	for (int i = 0; i < hosts.n; i++)
+		check_host(r, changes, m, hosts.name[i], path, p);
 }

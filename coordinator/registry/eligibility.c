@@ -142,14 +142,11 @@ static const char *field_of(enum restriction restriction)
 	switch (restriction) {
 	case RESTRICTION_ORGANIZATION:
 		return "organization";
-	case RESTRICTION_AGE:
 	case RESTRICTION_TYPE:
 	case RESTRICTION_BROWSER:
 		return "type";
-	case RESTRICTION_SAME:
-		return "expect.same";
-	case RESTRICTION_HOSTS:
-		return "request.other_hosts";
+	case RESTRICTION_AGE:
+		return "regions";
 	case RESTRICTION_METHOD:
 		return "request.method";
 	case RESTRICTION_INTERVAL:
@@ -179,7 +176,7 @@ static void add_restriction(struct registry *r, struct restrictions *all, const 
 		bool is_further = host->target != m->target ||
 				  host->request->server != m->request->server ||
 				  host->request->connect_to != m->request->connect_to;
-		all->field = field_of(is_further ? RESTRICTION_HOSTS : restriction);
+		all->field = is_further ? "request.other_hosts" : field_of(restriction);
 		remedy_for_restriction(r, restriction, host, all->remedy);
 	}
 	if (all->n_named == NAMED_MAX)

@@ -16,6 +16,11 @@ const struct stored_field *stored_fields(void)
 		{STORE_REMOVED_PAGER, "", SINCE_ANY},
 		{STORE_SEAL, "by_provider", SINCE_ANY},
 		{STORE_EXCLUSION, "by_provider", SINCE_ANY},
+		{STORE_ALERT_KIND, "reason.status", SINCE_ANY},
+		{STORE_ALERT_KIND, "reason.packet_loss", SINCE_ANY},
+		{STORE_ALERT_KIND, "probe.silent", SINCE_ANY},
+		{STORE_ALERT_KIND, "probe.total", SINCE_ANY},
+		{STORE_PROBE, "announced.release", SINCE_ANY},
 		{0},
 	};
 	// clang-format on

@@ -311,6 +311,7 @@ static void add_facts_of_kind(
 			failure_share_of(wd->w)->has_alert && !partial_has_critical_alert(wd->w);
 		facts->pattern = partial_has_measured_share(wd->w) ? PATTERN_PARTIAL_OUTAGE
 								   : PATTERN_INTERMITTENT;
+		facts->packet_loss = evidence_is_packet_loss(wd, clock_now_ms());
 	}
 	if (action->kind == ALERT_DOWN)
 		facts->unconfirmed = wd->w->rule.witnessed && wd->is_excused;

@@ -48,8 +48,9 @@ void evidence_clear(struct watched_monitor *wd, struct evidence *e)
 
 /* ---- votes */
 
-static const char *const shown_members[] = {"detail", "address", "status", "value", "seen",
-	"duration_ms", "phases", "certificate", "ping", "hops", "journey", "addresses"};
+static const char *const shown_members[] = {"detail", "address", "reported_by", "forbidden",
+	"status", "value", "seen", "duration_ms", "phases", "certificate", "ping", "hops",
+	"journey", "addresses"};
 
 /* Says why a vote did not count; NULL: it did. */
 static const char *fate_why(const struct probe *probe, const struct watch_voter *voter,
@@ -366,6 +367,17 @@ struct failure_sum evidence_count_failures(
 	return all;
 }
 
+bool evidence_is_packet_loss(const struct watched_monitor *wd, int64_t now_ms)
+{
+	int64_t period_ms;
+	struct failure_sum all = evidence_count_failures(wd, now_ms, &period_ms);
+
+	/* With heavy loss, a few checks get no reply at all. */
+	return !partial_has_measured_share(wd->w) &&
+	       packet_loss_seats(wd->w, PACKET_LOSS_OPENS, now_ms) > 0 &&
+	       all.failed <= all.checks / 5;
+}
+
 void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room)
 {
 	int64_t period_ms;
@@ -376,9 +388,8 @@ void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *t
 		share_evidence_format_partial_outage(wd, text, room);
 		return;
 	}
-	int lossy = packet_loss_seats(wd->w, PACKET_LOSS_OPENS, now_ms);
-	/* With heavy loss, a few checks get no reply at all. */
-	if (lossy > 0 && all.failed <= all.checks / 5) {
+	if (evidence_is_packet_loss(wd, now_ms)) {
+		int lossy = packet_loss_seats(wd->w, PACKET_LOSS_OPENS, now_ms);
 		char share[16];
 		snprintf(share, sizeof(share), "%d %%", packet_loss_percent(wd->w));
 		snprintf(text, room, SAY_LASTING_LOSS, share, lossy, wd->w->rule.quorum.seats);

@@ -637,6 +637,8 @@ json_t *evidence_quorum(
 /* What the voter found whose reason is REASON. TEXT receives its detail. */
 json_t *evidence_observed(const struct watched_monitor *wd, enum alert_kind kind, int reason,
 	char *text, size_t room);
+/* Whether a failures alert is about lost pings rather than about failed checks. */
+bool evidence_is_packet_loss(const struct watched_monitor *wd, int64_t now_ms);
 /* In words: "11 of 75 checks failed in 15m", "changed 6 times between up and down in 1h". */
 void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);
 void evidence_flapping(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);

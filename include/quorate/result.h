@@ -184,7 +184,9 @@ struct result {
 
 	/* evidence */
 	struct phases phases;
-	char *address; /* the address actually connected to: "192.0.2.1:443"; NULL: none */
+	char *address;     /* the address actually connected to: "192.0.2.1:443"; NULL: none */
+	char *reported_by; /* the sender of the ICMP error with which the check failed; may be NULL */
+	char *forbidden;   /* the address of a name that the probe may not contact; may be NULL */
 	int64_t status;
 	int64_t bytes; /* of the body as received */
 	/* Of the body after decompression. UNSET: compression was neither requested nor undone, or the body is invalid. */

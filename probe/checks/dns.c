@@ -129,7 +129,7 @@ static void fail_with_reason(struct dns_attempt *s, enum reason reason, const ch
 
 static void fail_with_errno(struct dns_attempt *s, int error)
 {
-	char by[NET_ADDRESS_SIZE];
+	char *by = s->base.by;
 	enum reason reason;
 	if (s->fd != -1 && net_read_icmp_error(s->fd, &reason, by)) {
 		/* Over UDP, this ICMP error is all that a host sends if no program listens on the

@@ -25,7 +25,7 @@ static bool is_running(const struct exchange_attempt *a)
 /* ERROR is the errno of a call, or what a router or the host itself has reported. */
 static void fail_with(struct exchange_attempt *a, int error)
 {
-	char by[NET_ADDRESS_SIZE];
+	char *by = a->base.by;
 	enum reason reason = net_reason(error, a->base.to), icmp_reason;
 	bool reported = a->fd != -1 && net_read_icmp_error(a->fd, &icmp_reason, by);
 	if (error == ECONNREFUSED)

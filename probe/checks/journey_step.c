@@ -23,6 +23,12 @@ static void fill(void *arg, const char *field, char **text, enum journey_syntax 
 	*text = filled;
 }
 
+static void find_slot(
+	void *found, const char *field UNUSED, char **text, enum journey_syntax syntax UNUSED)
+{
+	*(bool *)found |= strstr(*text, "{{") != NULL;
+}
+
 static void copy_step(struct journey_step *out, const struct journey_step *step)
 {
 	struct problems problems = {0};
@@ -48,8 +54,11 @@ enum reason filled_step_make(struct filled_step *out, const struct monitor *m, s
 	const struct journey_values *values, char detail[RESULT_DETAIL_MAX_BYTES])
 {
 	struct filling f = {.values = values};
+	bool has_slot = false;
+
 	out->step = (const struct journey_step *)m->steps.item + index;
-	if (out->step->fills) {
+	journey_each_text(out->step, find_slot, &has_slot);
+	if (has_slot) {
 		copy_step(&out->copy, out->step);
 		out->step = &out->copy;
 		journey_each_text(out->step, fill, &f);

@@ -234,6 +234,8 @@ static void end_check(struct series *s, enum reason reason, char *detail)
 		judge_times(s);
 		free(detail);
 		detail = describe_success(s);
+	} else if (reason == s->error && s->error_by.any.sa_family != AF_UNSPEC) {
+		mem_set(&s->check->result.reported_by, teller(s, (char[NET_ADDRESS_SIZE]){}));
 	}
 	check_end_taking(s->check, reason, detail);
 }

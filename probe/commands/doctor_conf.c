@@ -148,7 +148,8 @@ static void report_joined(struct doctor *d)
 static void examine_join_state(struct doctor *d)
 {
 	char why[TOKEN_WHY_SIZE];
-	bool complete = join_state_complete(&d->conf, why) == 0;
+	int result = join_state_complete(&d->conf, why);
+	bool complete = result == 0;
 	d->joined = complete;
 	if (complete && d->conf.coordinator.addresses.n) {
 		report_joined(d);
@@ -157,9 +158,8 @@ static void examine_join_state(struct doctor *d)
 			"as %s; no coordinator address is set, so the local socket is used",
 			d->conf.name);
 	} else if (!d->hidden) {
-		bool damaged = strstr(why, "coordinator.json") != NULL;
 		doctor_add_finding(d, MARK_FAIL, "joined", "%s",
-			damaged ? why : "this probe has not joined a coordinator");
+			result != JOINED_ABSENT ? why : "this probe has not joined a coordinator");
 		doctor_advise(d, JOIN_HERE);
 	}
 }

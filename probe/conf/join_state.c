@@ -130,7 +130,7 @@ int join_state_complete(struct probe_conf *conf, char why[TOKEN_WHY_SIZE])
 	if (found != 0) { /* JOINED_ABSENT */
 		snprintf(why, TOKEN_WHY_SIZE,
 			"name: missing; accepted: the probe's name, or 'quorate-probe join' first");
-		return conf->name ? 0 : -1;
+		return conf->name ? 0 : JOINED_ABSENT;
 	}
 	int result = complete_from(conf, &j, why);
 	schema_clear(&join_state_schema, &j);

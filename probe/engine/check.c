@@ -361,6 +361,8 @@ enum reason check_police(struct check *check, const struct check_way *way,
 	if (permitted->n > 0)
 		return REASON_OK;
 	net_format((const struct sockaddr *)&found->item[0], text);
+	if (!way->redirect && !net_parse_literal(way->host, &(struct sockaddr_storage){}))
+		mem_set(&check->result.forbidden, text);
 	return refuse_way(way, text, detail);
 }
 

@@ -96,6 +96,7 @@ static void lose(struct race *race)
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	timer_stop(&race->next);
 	publish(a);
+	mem_set(&race->check->result.reported_by, a->by[0] != '\0' ? a->by : NULL);
 	if (a->reason == REASON_INTERNAL_NETWORK && has_one_family(race) &&
 		net_explain_family(a->to, detail, sizeof(detail)))
 		mem_set(&a->detail, detail);

@@ -27,9 +27,10 @@ struct race_attempt {
 	char at[NET_ADDRESS_SIZE]; /* `to` as text */
 	int index;                 /* in the order of the attempts */
 	int64_t began_at_us;
-	bool is_pending;    /* it was started and not stopped */
-	enum reason reason; /* REASON_OK: it has not failed */
-	char *detail;       /* of the failure; owned */
+	bool is_pending;           /* it was started and not stopped */
+	enum reason reason;        /* REASON_OK: it has not failed */
+	char *detail;              /* of the failure; owned */
+	char by[NET_ADDRESS_SIZE]; /* the sender of the ICMP error that it failed with, or "" */
 };
 
 struct race_client {

@@ -7,9 +7,6 @@
 #ifndef QUORATE_VERSION_H
 #define QUORATE_VERSION_H
 
-/* The last release that changed the defaults of new objects. Ansible's client.py has it too. */
-#define DEFAULTS_RELEASE "0.11"
-
 extern const char version_of_build[];
 extern const char version_of_probe[]; /* quorate-probe/VERSION */
 

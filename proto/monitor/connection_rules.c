@@ -103,6 +103,11 @@ bool monitor_may_see_certificate(const struct monitor *m)
 	       (m->type == CHECK_HTTP && m->expect->follow > 0);
 }
 
+json_t *monitor_unused_tls_options(const struct monitor *m)
+{
+	return monitor_uses_tls(m) ? NULL : schema_marked_values(&monitor_schema, m, FIELD_OF_TLS);
+}
+
 static void check_tls_starts_once(
 	const struct monitor *m, const char *path, struct problems *problems)
 {
@@ -133,29 +138,16 @@ static void check_tls_starts_once(
 static void check_unused_tls_options(
 	const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct {
-		bool given;
-		const char *name;
-	} of_tls[] = {
-		{m->request->server_name != NULL, "request.server_name"},
-		{m->request->alpn.n > 0, "request.alpn"},
-		{m->request->post_quantum != OPTION_UNSET, "request.post_quantum"},
-		{m->expect->certificate_days.warning_days != UNSET ||
-				m->expect->certificate_days.critical_days != UNSET,
-			"expect.certificate_days"},
-		{m->expect->tls_version.min >= 0 || m->expect->tls_version.max >= 0,
-			"expect.tls_version"},
-		{m->expect->issuer != NULL, "expect.issuer"},
-		{m->expect->fingerprint != NULL, "expect.fingerprint"},
-	};
+	json_t *unused = monitor_unused_tls_options(m), *value;
+	const char *name;
 
-	for (size_t i = 0; i < ARRAY_LEN(of_tls) && !monitor_uses_tls(m); i++)
-		if (of_tls[i].given)
-			problems_add_at(problems, path, of_tls[i].name,
-				"there is no TLS; accepted with request.tls%s",
-				m->type == CHECK_GRPC ? ""
-						      : ", request.starttls or a starttls "
-							"step of the dialogue");
+	json_object_foreach (unused, name, value)
+		problems_add_at(problems, path, name,
+			"there is no TLS; accepted with request.tls%s",
+			m->type == CHECK_GRPC
+				? ""
+				: ", request.starttls or a starttls step of the dialogue");
+	json_decref(unused);
 	if (m->expect->port == PORT_CLOSED && (monitor_uses_tls(m) || m->request->dialogue.n > 0))
 		problems_add_at(problems, path, "expect.port",
 			"'closed' cannot be combined with TLS or a dialogue; accepted: open, or "

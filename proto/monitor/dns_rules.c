@@ -140,7 +140,8 @@ void dns_settle_server(json_t *request)
 static void check_transport(const struct monitor *m, const char *path, struct problems *problems)
 {
 	const struct request *r = m->request;
-	const struct threshold_days *days = &m->expect->certificate_days;
+	json_t *unused = monitor_unused_tls_options(m), *value;
+	const char *name;
 
 	if (monitor_uses_tls(m) && r->server == NULL)
 		problems_add_at(problems, path, "request.transport", "%s needs request.server",
@@ -151,12 +152,11 @@ static void check_transport(const struct monitor *m, const char *path, struct pr
 	if (r->server_name != NULL && r->transport != TRANSPORT_TLS)
 		problems_add_at(problems, path, "request.server_name",
 			"has no effect; accepted with request.transport tls");
-	if (!monitor_uses_tls(m) && (days->warning_days != UNSET || days->critical_days != UNSET))
-		problems_add_at(problems, path, "expect.certificate_days",
+	json_object_del(unused, "request.server_name");
+	json_object_foreach (unused, name, value)
+		problems_add_at(problems, path, name,
 			"there is no TLS; accepted with request.transport tls or https");
-	if (!monitor_uses_tls(m) && r->post_quantum != OPTION_UNSET)
-		problems_add_at(problems, path, "request.post_quantum",
-			"there is no TLS; accepted with request.transport tls or https");
+	json_decref(unused);
 }
 
 /* ---- the whole monitor */

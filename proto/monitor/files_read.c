@@ -65,19 +65,16 @@ static int kind_of(const json_t *defaults, const json_t *monitor)
 	return check_kind_find(type);
 }
 
-/* Removes the TLS defaults from COMPLETE, which does not use TLS. They are meant for other monitors
- * of the file. */
-static void drop_tls(json_t *complete, const json_t *own)
+/* Removes the TLS defaults from COMPLETE, an object of SCHEMA in a monitor that does not use TLS.
+ * They are meant for other monitors of the file. */
+static void drop_tls(const struct schema *schema, json_t *complete, const json_t *own)
 {
-	static const char *const about_tls[][2] = {{"request", "server_name"}, {"request", "alpn"},
-		{"expect", "certificate_days"}, {"expect", "tls_version"}, {"expect", "issuer"},
-		{"expect", "fingerprint"}, {"request", "client_certificate"},
-		{"request", "post_quantum"}};
-
-	for (size_t i = 0; i < ARRAY_LEN(about_tls); i++)
-		if (!json_object_get(json_object_get(own, about_tls[i][0]), about_tls[i][1]))
-			json_object_del(
-				json_object_get(complete, about_tls[i][0]), about_tls[i][1]);
+	for (const struct field *f = schema->fields; f < schema->fields + schema->n_fields; f++)
+		if ((f->flags & FIELD_OF_TLS) != 0 && !json_object_get(own, f->name))
+			json_object_del(complete, f->name);
+		else if (f->type == FIELD_OBJECT && json_object_get(complete, f->name))
+			drop_tls(f->sub, json_object_get(complete, f->name),
+				json_object_get(own, f->name));
 }
 
 static bool names_a_value(const json_t *same)
@@ -161,7 +158,7 @@ json_t *files_complete(const json_t *defaults, const json_t *monitor)
 	}
 	if (defaults && kind >= 0 && check_traits(kind)->tls == TLS_WHEN_ASKED &&
 		!monitor_asks_for_tls(json_object_get(complete, "request")))
-		drop_tls(complete, monitor);
+		drop_tls(&monitor_schema, complete, monitor);
 	if (defaults)
 		resolve_same_defaults(complete, monitor, kind);
 	return complete;

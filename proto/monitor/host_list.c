@@ -18,14 +18,17 @@ void monitor_host(const struct monitor *m, int i, char out[MONITOR_HOST_SIZE])
 		snprintf(out, MONITOR_HOST_SIZE, "%s", m->request->other_hosts.item[i - 1]);
 }
 
-void monitor_limited_host(const struct monitor *m, int i, char out[MONITOR_HOST_SIZE])
+void monitor_limited_hosts(const struct monitor *m, struct limited_hosts *out)
 {
-	if (!monitor_has_other_hosts(m)) {
-		url_host(m->target, out);
+	out->n = monitor_count_hosts(m);
+	if (out->n == 1) {
+		url_host(m->target, out->name[0]);
 		return;
 	}
-	monitor_host(m, i, out);
-	host_canonical(out, strlen(out), out);
+	for (int i = 0; i < out->n; i++) {
+		monitor_host(m, i, out->name[i]);
+		host_canonical(out->name[i], strlen(out->name[i]), out->name[i]);
+	}
 }
 
 /* ---- the monitor of one host */

@@ -26,8 +26,12 @@ static inline int monitor_count_hosts(const struct monitor *m)
 
 /* Writes host I of M, without brackets. Host 0 is that of monitor_destination(). */
 void monitor_host(const struct monitor *m, int i, char out[MONITOR_HOST_SIZE]);
-/* Writes the canonical name under which the limits of each target count the checks of host I. */
-void monitor_limited_host(const struct monitor *m, int i, char out[MONITOR_HOST_SIZE]);
+/* The canonical names under which the limits of each target count the checks of a monitor. */
+struct limited_hosts {
+	int n;
+	char name[HOST_LIST_MAX][MONITOR_HOST_SIZE];
+};
+void monitor_limited_hosts(const struct monitor *m, struct limited_hosts *out);
 
 /* The storage of monitor_at_host(). */
 struct one_host {

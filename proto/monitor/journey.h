@@ -28,8 +28,6 @@ void journey_each_text(const struct journey_step *step, journey_text_fn fn, void
 size_t journey_saver(const struct monitor *m, const char *name);
 /* Whether {{NAME}} is a date. */
 bool journey_is_date(const char *name);
-/* Sets `fills` of all steps. */
-void journey_mark_fills(struct monitor *m);
 /* Rejects saved values in places where they cannot be known. Only for user input. */
 void journey_check_slots(const struct monitor *m, const char *path, struct problems *problems);
 /* Warns of each {{NAME}} that stays plain text, in a monitor of any type. */

@@ -105,8 +105,8 @@ void journey_settle(struct monitor *m)
 		json_t *body = steps[i].json != NULL ? json_encode(&steps[i].json) : NULL;
 		(void)each_secret(body, add_secret, &steps[i].json_secrets);
 		json_decref(body);
+		steps[i].fills = true;
 	}
-	journey_mark_fills(m);
 }
 
 int journey_method(const struct journey_step *step)
@@ -214,7 +214,7 @@ static const struct field step_fields[] = {
 	{.name = "save", .type = FIELD_LIST, .offset = OF(save), .variants = OF_JOURNEY, .sub = &saved_schema, .max = JOURNEY_VALUES_MAX,
 		.doc = "Values to save for later steps. They never appear in results."},
 	{.name = "fills", .type = FIELD_BOOL, .offset = OF(fills), .variants = OF_JOURNEY, .flags = FIELD_WIRE, .fallback = "false",
-		.doc = "Whether {{NAME}} is used outside of the URL and the values that the step sends."},
+		.doc = "Always true. A probe that would not replace {{NAME}} in all fields declines the monitor."},
 };
 const struct schema journey_step_schema = {.name = "step of a journey", FIELDS(step_fields), .size_bytes = sizeof(struct journey_step),
 	.check = journey_step_check, .whole = true};

@@ -102,7 +102,6 @@ struct search {
 	size_t step;
 	char path[160];
 	struct problems *problems;
-	bool found;
 };
 
 static bool is_saved(const struct search *s, const char *name)
@@ -131,53 +130,6 @@ static void search_all(struct search *s, const char *path, journey_text_fn fn)
 		if (m->request->headers.item[i].secret == NULL)
 			visit(&v, "request.headers", &m->request->headers.item[i].value,
 				SYNTAX_TEXT);
-}
-
-/* ---- older probes */
-
-static void find_name(struct search *s, const char *text)
-{
-	for (struct slot slot; slot_next(text, &slot); text = slot.to)
-		s->found |= is_saved(s, slot.name) || journey_is_date(slot.name);
-}
-
-static void find_in_text(
-	void *arg, const char *field UNUSED, char **text, enum journey_syntax syntax UNUSED)
-{
-	find_name(arg, *text);
-}
-
-static void find_in_keys(struct search *s, json_t *value)
-{
-	const char *key;
-	json_t *inner;
-	size_t i;
-
-	json_array_foreach (value, i, inner)
-		find_in_keys(s, inner);
-	json_object_foreach (value, key, inner) {
-		find_name(s, key);
-		find_in_keys(s, inner);
-	}
-}
-
-void journey_mark_fills(struct monitor *m)
-{
-	struct journey_step *steps = m->steps.item;
-	struct search s = {.m = m};
-
-	if (m->steps.n == 0)
-		return;
-	search_all(&s, "", find_in_text);
-	for (size_t i = 0; i < m->steps.n; i++) {
-		json_t *body = steps[i].json != NULL
-				       ? json_loads(steps[i].json, JSON_DECODE_ANY, NULL)
-				       : NULL;
-		find_in_keys(&s, body);
-		json_decref(body);
-	}
-	for (size_t i = 0; i < m->steps.n; i++)
-		steps[i].fills = s.found;
 }
 
 /* ---- errors and warnings */

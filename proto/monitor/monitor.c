@@ -97,8 +97,34 @@ static void check_size(
 			MONITOR_MAX_BYTES);
 }
 
+struct newest_option {
+	enum min_version since;
+	char *path;
+};
+
+/* A probe skips unknown members, except in objects that are `whole`. */
+static void note_option(void *arg, const struct field_place *at)
+{
+	struct newest_option *newest = arg;
+
+	if (!at->is_in_whole || at->field->since <= newest->since)
+		return;
+	newest->since = at->field->since;
+	join_path(newest->path, "", at->path);
+}
+
+enum min_version monitor_newest_option(const struct monitor *m, char path[MONITOR_PATH_SIZE])
+{
+	struct newest_option newest = {SINCE_ANY, path};
+
+	path[0] = '\0';
+	schema_each_marked(&monitor_schema, m, FIELD_NEW, note_option, &newest);
+	return newest.since;
+}
+
 void monitor_settle(struct monitor *m)
 {
+	m->since = monitor_newest_option(m, (char[MONITOR_PATH_SIZE]){});
 	journey_settle(m);
 	if (!check_traits(m->type)->witnessed)
 		return;

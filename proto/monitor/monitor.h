@@ -56,6 +56,10 @@ const char *monitor_organization(const struct monitor *m);
 /* Whether A and B are equal in everything that could affect a check or a verdict. Otherwise the
  * revision must increase. */
 bool monitor_same_check(const struct monitor *a, const struct monitor *b);
+#define MONITOR_PATH_SIZE 160
+/* Returns the oldest release whose probes know the options of M, and writes the PATH of one that
+ * this release has added. */
+enum min_version monitor_newest_option(const struct monitor *m, char path[MONITOR_PATH_SIZE]);
 /*
  * The options that differ between A and B and can make a check fail, as a new array of paths such as
  * "expect.status". It has no values, and no names of headers.

@@ -327,7 +327,7 @@ static const struct field auth_fields[] = {
 		.max = HEADER_VALUE_MAX_BYTES, .doc = "Password, for basic and digest."},
 	{.name = "token", .type = FIELD_CREDENTIAL, .offset = OF(token), .flags = FIELD_SECRET,
 		.max = HEADER_VALUE_MAX_BYTES, .doc = "Token, for bearer; without the word Bearer."},
-	{.name = "token_url", .type = FIELD_STRING, .offset = OF(token_url), .min = 1, .max = URL_MAX_BYTES, .check = url_check,
+	{.name = "token_url", .type = FIELD_STRING, .offset = OF(token_url), .flags = FIELD_CREDENTIALS_TO, .min = 1, .max = URL_MAX_BYTES, .check = url_check,
 		.doc = "Token endpoint for OAuth 2 client credentials: user is the client's id, password its secret."},
 	{.name = "scope", .type = FIELD_STRING, .offset = OF(scope), .min = 1, .max = HEADER_VALUE_MAX_BYTES, .check = line_check,
 		.doc = "The scope to request from token_url."},

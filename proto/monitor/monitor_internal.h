@@ -54,6 +54,8 @@ extern const char *const credential_headers[];
 extern const struct schema journey_step_schema;
 /* Finds the secrets that the steps of M name in their JSON. */
 void journey_settle(struct monitor *m);
+/* The options of M that need TLS although it has none, by their paths. A new reference, or NULL. */
+json_t *monitor_unused_tls_options(const struct monitor *m);
 void saved_value_check(const void *object, const char *path, struct problems *problems);
 void journey_step_check(const void *object, const char *path, struct problems *problems);
 void journey_check(const struct monitor *m, const char *path, struct problems *problems);

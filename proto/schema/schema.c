@@ -27,6 +27,7 @@ void problems_add(struct problems *p, const char *path, const char *format, ...)
 	if (p->n == PROBLEMS_MAX)
 		return;
 	p->n++;
+	kept->kind = PROBLEM_OTHER;
 	char *shown = login_hide(path); /* an unknown key may contain anything, even a login */
 	snprintf(kept->path, sizeof(kept->path), "%s", shown);
 	utf8_trim(kept->path);
@@ -34,6 +35,12 @@ void problems_add(struct problems *p, const char *path, const char *format, ...)
 	va_start(args, format);
 	tr_vformat(kept->message, sizeof(kept->message), format, args);
 	va_end(args);
+}
+
+void problems_set_kind(struct problems *p, size_t n_before, enum problem_kind kind)
+{
+	for (size_t i = n_before; i < p->n; i++)
+		p->item[i].kind = kind;
 }
 
 void problems_add_at(

@@ -18,6 +18,7 @@
 
 #include "quorate/attr.h"
 #include "quorate/list.h"
+#include "quorate/since.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -26,7 +27,9 @@
 
 /* The errors in an input. At most PROBLEMS_MAX are kept. */
 #define PROBLEMS_MAX 16
+enum problem_kind { PROBLEM_OTHER, PROBLEM_UNKNOWN_OPTION, PROBLEM_QUOTA };
 struct problem {
+	enum problem_kind kind;
 	char path[160]; /* "monitors[3].expect.status"; "" for the whole input */
 	char message[320];
 };
@@ -40,6 +43,8 @@ void problems_add(struct problems *p, const char *path, const char *format, ...)
 /* Adds a problem with the member NAME (may be "") of the object at PATH. */
 void problems_add_at(struct problems *p, const char *path, const char *name, const char *format,
 	...) PRINTF_LIKE(4, 5);
+/* Sets the KIND of the problems that were added since P had N_BEFORE of them. */
+void problems_set_kind(struct problems *p, size_t n_before, enum problem_kind kind);
 
 enum field_type {
 	FIELD_BOOL,     /* bool                JSON true/false */
@@ -80,6 +85,14 @@ enum field_type {
 #define FIELD_ALWAYS 64u
 /* The last field of a table, a JSON block without a name. It keeps the members for which the table has no field. */
 #define FIELD_OTHERS 128u
+/* The option has no effect without TLS. */
+#define FIELD_OF_TLS 256u
+/* The option decides where the check connects. */
+#define FIELD_DESTINATION 512u
+/* The option decides who else may get the monitor's credentials. */
+#define FIELD_CREDENTIALS_TO 1024u
+/* No row sets this flag: schema_each_marked() finds the rows with `since` by it. */
+#define FIELD_NEW 2048u
 
 struct schema;
 
@@ -103,6 +116,8 @@ struct field {
 	 * OBJECT in the table, and own no memory. */
 	size_t behind;
 	unsigned flags;
+	/* For an option of monitors that the previous release lacks: the release that adds it. */
+	enum min_version since;
 	/* Both 0: numbers have no bounds, and strings and lists have the general limit. */
 	int64_t min, max;
 	const char *const *names; /* ENUM: its names, then NULL */
@@ -207,6 +222,18 @@ void schema_question(const struct schema *schema, const json_t *in, const char *
 	struct problems *questions);
 /* Returns a new reference, never NULL. Fields that are not set are left out. */
 json_t *schema_encode(const struct schema *schema, unsigned flags, const void *in);
+struct field_place {
+	const struct field *field;
+	const char *path; /* "request.auth.token_url"; it has no positions in lists */
+	json_t *value;    /* borrowed; encoded with SCHEMA_REDACT */
+	bool is_in_whole; /* an object around it is `whole` */
+};
+/* Calls FN for each field that has one of FLAGS, and is not at its default in OBJECT. If OBJECT is
+ * NULL, it calls FN for each field with one of FLAGS, without a value. */
+void schema_each_marked(const struct schema *schema, const void *object, unsigned flags,
+	void (*fn)(void *arg, const struct field_place *at), void *arg);
+/* The values of those fields by their paths, as a new JSON object. */
+json_t *schema_marked_values(const struct schema *schema, const void *object, unsigned flags);
 /* A quick test, for schemas without forms. If it is true, A and B have the same encoding. Otherwise
  * they still may, because a field that is not set is left out like one at its default. */
 bool schema_identical(const struct schema *schema, const void *a, const void *b);

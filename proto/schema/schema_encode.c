@@ -292,6 +292,90 @@ json_t *schema_encode(const struct schema *schema, unsigned flags, const void *i
 	return encode_object(schema, flags, all, in);
 }
 
+/* ---- fields with certain flags */
+
+struct marked_search {
+	unsigned flags;
+	void (*fn)(void *arg, const struct field_place *at);
+	void *arg;
+};
+
+/* The fields that lead to a value. Most searches find nothing, so no path is written on the way. */
+struct trail {
+	const struct trail *outer;
+	const struct field *field;
+};
+
+static void describe_trail(const struct trail *t, char path[PATH_SIZE], bool *is_in_whole)
+{
+	char outer[PATH_SIZE] = "";
+
+	if (t->outer != NULL) {
+		describe_trail(t->outer, outer, is_in_whole);
+		*is_in_whole |= t->outer->field->sub->whole;
+	}
+	schema_join_path(path, outer, t->field->name);
+}
+
+static void report_marked(const struct marked_search *s, const struct trail *t,
+	const struct scope *scope, const void *in)
+{
+	char path[PATH_SIZE];
+	struct field_place at = {.field = t->field, .path = path};
+
+	if (in != NULL)
+		at.value = encode_value(t->field, SCHEMA_REDACT, scope, in);
+	if (in == NULL || (at.value != NULL && !is_default(t->field, at.value))) {
+		describe_trail(t, path, &at.is_in_whole);
+		s->fn(s->arg, &at);
+	}
+	json_decref(at.value);
+}
+
+static void find_marked(const struct marked_search *s, const struct schema *schema,
+	const struct trail *outer, struct scope scope, const void *object)
+{
+	if (object != NULL)
+		select_encoded(schema, object, &scope);
+	for (const struct field *f = schema->fields; f < schema->fields + schema->n_fields; f++) {
+		bool is_marked = (f->flags | (f->since != SINCE_ANY ? FIELD_NEW : 0)) & s->flags;
+
+		if ((!is_marked && f->sub == NULL) || !field_exists(f, &scope))
+			continue;
+		const struct trail here = {outer, f};
+		const void *in = object != NULL ? field_in(f, object) : NULL;
+		const struct list *list = f->type == FIELD_LIST ? in : NULL;
+
+		if (is_marked)
+			report_marked(s, &here, &scope, in);
+		else if (list == NULL)
+			find_marked(s, f->sub, &here, scope, in);
+		for (size_t i = 0; !is_marked && list != NULL && i < list->n; i++)
+			find_marked(s, f->sub, &here, scope,
+				(const char *)list->item + i * f->sub->size_bytes);
+	}
+}
+
+void schema_each_marked(const struct schema *schema, const void *object, unsigned flags,
+	void (*fn)(void *arg, const struct field_place *at), void *arg)
+{
+	find_marked(&(struct marked_search){flags, fn, arg}, schema, NULL,
+		(struct scope){.mask = UINT32_MAX}, object);
+}
+
+static void add_value(void *values, const struct field_place *at)
+{
+	json_object_set(values, at->path, at->value);
+}
+
+json_t *schema_marked_values(const struct schema *schema, const void *object, unsigned flags)
+{
+	json_t *values = json_object();
+
+	schema_each_marked(schema, object, flags, add_value, values);
+	return values;
+}
+
 /* ---- comparing without encoding */
 
 static bool are_identical(

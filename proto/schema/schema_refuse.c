@@ -166,8 +166,10 @@ void schema_refuse_variant(
 		if ((at->f->variants >> v & 1) != 0)
 			n += (size_t)snprintf(
 				only + n, sizeof(only) - n, "%s%s", n == 0 ? "" : ", ", names[v]);
+	size_t before = d->problems->n;
 	problems_add(d->problems, at->path, "not an option of %s %s, only of: %s",
 		scope->selector->name, names[scope->value], only);
+	problems_set_kind(d->problems, before, PROBLEM_UNKNOWN_OPTION);
 }
 
 /* Appends the names of the fields of SCHEMA that may be given. Returns the new number of NAMES. */
@@ -205,6 +207,7 @@ void schema_refuse_unknown(const struct decoder *d, const struct schema *schema,
 		if (other != NULL && json_is_null(value))
 			continue;
 		near = nearest_name(name, known, n);
+		size_t before = d->problems->n;
 		schema_join_path(at, path, name);
 		if (other != NULL && form != NULL)
 			problems_add(d->problems, at, "not an option of %s, only of: %s",
@@ -215,6 +218,7 @@ void schema_refuse_unknown(const struct decoder *d, const struct schema *schema,
 			join_names(known, n, all, sizeof(all));
 			problems_add(d->problems, at, "unknown option; accepted: %s", all);
 		}
+		problems_set_kind(d->problems, before, PROBLEM_UNKNOWN_OPTION);
 	}
 	free(known);
 }

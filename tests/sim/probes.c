@@ -437,11 +437,6 @@ void probes_take_step(const struct scn_step *step)
 
 /* ---- start and end */
 
-static void announce(struct capabilities *c)
-{
-	c->other_hosts = true;
-}
-
 void probes_start(const struct scn *s, uint64_t seed, const struct registered_probe *registered,
 	struct outcome *out)
 {
@@ -463,7 +458,6 @@ void probes_start(const struct scn *s, uint64_t seed, const struct registered_pr
 			.boot = id_new(),
 			.delay_ms = LINK_MS,
 			.take_orders = take_orders,
-			.announce = announce,
 			.welcomed = welcomed,
 			.arg = p};
 		uplink_init(&p->link, lab.loop);

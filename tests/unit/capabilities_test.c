@@ -58,8 +58,7 @@ static const struct {
 	const char *words, *remedy;
 } cases[] = {
 	{"{" BOTH "}", SHOP, RESTRICTION_NONE, "may and can", ""},
-	{"{" BOTH "}", SAME, RESTRICTION_SAME, "is too old for expect.same", "upgrade the probe"},
-	{"{" BOTH ", compares: true}", SAME, RESTRICTION_NONE, "may and can", ""},
+	{"{" BOTH "}", SAME, RESTRICTION_NONE, "may and can", ""},
 	/* organizations */
 	{"{" BOTH ", organizations: [acme]}", SHOP, RESTRICTION_ORGANIZATION,
 		"serves other organizations only", ADD("default", "organizations")},
@@ -70,19 +69,13 @@ static const struct {
 	{"{" BOTH ", types: [tcp]}", SHOP, RESTRICTION_TYPE, "runs no checks of type http",
 		ADD("http", "types")},
 	{"{" BOTH ", types: [tcp, http]}", SHOP, RESTRICTION_NONE, "may and can", ""},
-	/* one that says nothing of kinds is older than the later ones */
-	{"{" BOTH "}", "{name: a, redirect: 'http://a.example/'}", RESTRICTION_NONE, "may and can",
-		""},
-	{"{" BOTH "}", "{name: a, tls: a.example}", RESTRICTION_TYPE, "runs no checks of type tls",
-		ADD("tls", "types")},
+	{"{" BOTH "}", "{name: a, tls: a.example}", RESTRICTION_NONE, "may and can", ""},
 	{"{" BOTH ", types: [ping, tcp, http, redirect, tls, dns]}", "{name: a, ntp: a.example}",
 		RESTRICTION_TYPE, "runs no checks of type ntp", ADD("ntp", "types")},
 	{"{" BOTH ", types: [ping, tcp, http, redirect, dns, tls]}", "{name: a, ntp: a.example}",
 		RESTRICTION_TYPE, "runs no checks of type ntp", ADD("ntp", "types")},
 	{"{" BOTH ", types: [tcp, http]}", "{name: a, tls: a.example}", RESTRICTION_TYPE,
 		"runs no checks of type tls", ADD("tls", "types")},
-	{"{" BOTH "}", JOURNEY("{name: b}"), RESTRICTION_TYPE, "runs no checks of type journey",
-		ADD("journey", "types")},
 	{"{" BOTH ", types: [tcp, http]}", JOURNEY("{name: b}"), RESTRICTION_TYPE,
 		"runs no checks of type journey", ADD("journey", "types")},
 	{"{" BOTH ", types: [journey], methods: [GET]}",
@@ -122,8 +115,6 @@ static const struct {
 	{"{" BOTH "}", "{name: a, tcp: 'localhost.example:1'}", RESTRICTION_NONE, "may and can",
 		""},
 	/* the server of a dns check is where it goes; the probe's own is its machine's business */
-	{"{" BOTH "}", "{name: a, dns: a.example}", RESTRICTION_TYPE, "runs no checks of type dns",
-		ADD("dns", "types")},
 	{"{" BOTH ", types: [dns]}", "{name: a, dns: a.example}", RESTRICTION_NONE, "may and can",
 		""},
 	{"{" BOTH ", types: [dns], ports: ['443']}",
@@ -208,6 +199,22 @@ static void who_is_refused(void **state)
 	}
 }
 
+static void a_probe_needs_the_release_of_each_option(void **state UNUSED)
+{
+	struct capabilities can = {.ipv4 = true, .release = UNSET};
+	struct monitor m;
+
+	read_monitor(SHOP, &m);
+	assert_int_equal(m.since, SINCE_ANY);
+	m.since = SINCE_FLOOR;
+	assert_int_equal(capabilities_check(&can, &(struct policy){}, &m), RESTRICTION_NONE);
+	m.since = SINCE_THIS_RELEASE;
+	assert_int_equal(capabilities_check(&can, &(struct policy){}, &m), RESTRICTION_AGE);
+	can.release = SINCE_THIS_RELEASE;
+	assert_int_equal(capabilities_check(&can, &(struct policy){}, &m), RESTRICTION_NONE);
+	monitor_clear(&m);
+}
+
 /* What a probe says may be nonsense; it opens nothing. */
 static void unreadable_ports_are_no_ports(void **state)
 {
@@ -273,6 +280,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(who_is_refused),
+		cmocka_unit_test(a_probe_needs_the_release_of_each_option),
 		cmocka_unit_test(unreadable_ports_are_no_ports),
 		cmocka_unit_test(names_of_organizations),
 		cmocka_unit_test(ports_as_people_write_them),

@@ -58,16 +58,6 @@ static void what_is_no_type_has_no_traits(void **state)
 	}
 }
 
-/* Probes of the first releases run these without announcing them. */
-static void the_first_types_stay(void **state)
-{
-	static const char *const first[] = {"ping", "tcp", "http", "redirect"};
-	(void)state;
-	assert_int_equal(CHECK_KINDS_UNANNOUNCED, ARRAY_LEN(first));
-	for (int kind = 0; kind < CHECK_KINDS_UNANNOUNCED; kind++)
-		assert_string_equal(check_kind_names[kind], first[kind]);
-}
-
 static void anchors_have_a_key_for_each_type_that_can_be_one(void **state)
 {
 	(void)state;
@@ -87,7 +77,6 @@ int main(void)
 		cmocka_unit_test(each_type_is_complete),
 		cmocka_unit_test(names_lead_to_types),
 		cmocka_unit_test(what_is_no_type_has_no_traits),
-		cmocka_unit_test(the_first_types_stay),
 		cmocka_unit_test(anchors_have_a_key_for_each_type_that_can_be_one),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

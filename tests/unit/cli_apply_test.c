@@ -79,8 +79,7 @@ static void defaults_are_merged(void **state UNUSED)
 	recorded_stop(&server);
 	assert_int_equal(r.status, CLI_OK);
 	assert_string_equal(r.out, "{\n  \"items\": []\n}\n");
-	assert_contains(
-		server.request[0], "POST /api/v1/apply?defaults=0.11&altered=true HTTP/1.1\r\n");
+	assert_contains(server.request[0], "POST /api/v1/apply?altered=true HTTP/1.1\r\n");
 	json_t *body = sent(&server, 0);
 	assert_json(body, "{\"dry_run\": false, \"monitors\": ["
 			  "{\"name\": \"shop front\", \"http\": \"https://shop.example.com/\", "

@@ -115,7 +115,7 @@ static void a_failure_needs_passes_in_a_row(void **state UNUSED)
 	}
 }
 
-static void an_older_coordinator_passes_nothing(void **state UNUSED)
+static void a_response_without_votes_passes_nothing(void **state UNUSED)
 {
 	static const char *const responses[] = {ANSWER("200", "{\"id\":\"1\",\"name\":\"shop\"}"),
 		ANSWER("200",
@@ -127,7 +127,6 @@ static void an_older_coordinator_passes_nothing(void **state UNUSED)
 	struct ran r = run("test", "shop", "--wait", "1h");
 	recorded_stop(&server);
 	assert_int_equal(r.status, CLI_FAILED);
-	assert_contains(r.out, "too old");
 	ran_free(&r);
 }
 
@@ -168,7 +167,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(votes_decide),
 		cmocka_unit_test(a_failure_needs_passes_in_a_row),
-		cmocka_unit_test(an_older_coordinator_passes_nothing),
+		cmocka_unit_test(a_response_without_votes_passes_nothing),
 		cmocka_unit_test(a_trial_that_may_have_run_is_not_repeated),
 		cmocka_unit_test(the_report_has_only_characters_of_xml),
 	};

@@ -178,21 +178,20 @@ static void credentials_are_hidden(void **state UNUSED)
 	monitor_clear(&m);
 }
 
-/* Probes of release 0.1 decline a step with a member that they do not know, and have to run all other journeys. */
-static void only_new_uses_are_marked_for_older_probes(void **state UNUSED)
+/* A probe that would take {{NAME}} for text declines a step with a member that it does not know. */
+static void steps_are_marked_and_unsaved_names_warned_of(void **state UNUSED)
 {
 	static const struct {
 		const char *steps;
-		bool marked;
 		size_t warnings;
 	} rows[] = {
-		{FIRST "{name: b, url: '/{{csrf}}', json: {a: '{{csrf}}'}}", false, 0},
-		{FIRST "{name: b, expect: {body_not_contains: '{{ title }}'}}", false, 1},
-		{FIRST "{name: b, expect: {body_not_contains: '{{csrf}}'}}", true, 0},
-		{FIRST "{name: b, expect: {body_regex: '{{today}}'}}", true, 0},
-		{FIRST "{name: b, json: [{'{{csrf}}': 1}]}", true, 0},
-		{FIRST "{name: b}], request: {headers: {X: '{{csrf}}'}}, parents: [", true, 0},
-		{FIRST "{name: b}], expect: {value: {json: '/{{csrf}}'}}, parents: [", true, 0},
+		{FIRST "{name: b, url: '/{{csrf}}', json: {a: '{{csrf}}'}}", 0},
+		{FIRST "{name: b, expect: {body_not_contains: '{{ title }}'}}", 1},
+		{FIRST "{name: b, expect: {body_not_contains: '{{csrf}}'}}", 0},
+		{FIRST "{name: b, expect: {body_regex: '{{today}}'}}", 0},
+		{FIRST "{name: b, json: [{'{{csrf}}': 1}]}", 0},
+		{FIRST "{name: b}], request: {headers: {X: '{{csrf}}'}}, parents: [", 0},
+		{FIRST "{name: b}], expect: {value: {json: '/{{csrf}}'}}, parents: [", 0},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
@@ -201,7 +200,7 @@ static void only_new_uses_are_marked_for_older_probes(void **state UNUSED)
 		assert_int_equal(decode(rows[i].steps, &m, &problems), 0);
 		json_t *wire = monitor_encode(&m, SCHEMA_WIRE);
 		json_t *step = json_array_get(json_object_get(wire, "steps"), 1);
-		assert_int_equal(json_object_get(step, "fills") != NULL, rows[i].marked);
+		assert_true(json_is_true(json_object_get(step, "fills")));
 		monitor_warn(&m, "", &problems);
 		assert_int_equal(problems.n, rows[i].warnings);
 		json_decref(wire);
@@ -232,7 +231,7 @@ int main(void)
 		cmocka_unit_test(numbers_have_limits),
 		cmocka_unit_test(what_is_left_out_follows_from_the_rest),
 		cmocka_unit_test(credentials_are_hidden),
-		cmocka_unit_test(only_new_uses_are_marked_for_older_probes),
+		cmocka_unit_test(steps_are_marked_and_unsaved_names_warned_of),
 		cmocka_unit_test(a_stored_journey_with_an_early_use_still_loads),
 	};
 

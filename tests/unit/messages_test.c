@@ -376,6 +376,26 @@ static void calls_have_no_timestamp(void **state UNUSED)
 		}
 }
 
+static void the_name_of_a_step_is_no_status(void **state UNUSED)
+{
+	json_t *message = message_of(
+		&(struct sample){"down", "http.status",
+			"step 'expect status 200': status 503 from https://shop.example/", ""},
+		&events[0]);
+
+	for (int status = 503; status <= 504; status++) {
+		struct notification *b =
+			notification_now(message, NOTIFICATION_ENGLISH, NOTIFICATION_FOR_OPERATORS);
+
+		/* The first alert is a stored one, which has only its sentence. */
+		assert_non_null(strstr(b->subject, status == 503 ? "status 503" : "status 504"));
+		notification_free(b);
+		json_object_set_new(json_object_get(json_object_get(message, "data"), "reason"),
+			"status", json_integer(504));
+	}
+	json_decref(message);
+}
+
 static void the_subject_keeps_the_first_reason(void **state UNUSED)
 {
 	json_t *message = message_of(
@@ -600,6 +620,7 @@ int main(void)
 		cmocka_unit_test(every_kind_has_a_sample),
 		cmocka_unit_test(japanese_messages_have_no_english),
 		cmocka_unit_test(calls_have_no_timestamp),
+		cmocka_unit_test(the_name_of_a_step_is_no_status),
 		cmocka_unit_test(the_subject_keeps_the_first_reason),
 		cmocka_unit_test(a_call_names_three_organizations),
 		cmocka_unit_test(only_operators_get_the_output_of_a_job),

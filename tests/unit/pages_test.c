@@ -485,6 +485,75 @@ static void mdoc_sources(struct buf *page)
 	mdoc_keys(page, field_find(&discover_conf_schema, "sources")->sub);
 }
 
+/* ---- Ansible's module `monitor` */
+
+#define MODULE "ansible/plugins/modules/monitor.py"
+
+/* The type of F for Ansible, and that of its elements or NULL. */
+static const char *ansible_type(const struct field *f, const char **elements)
+{
+	*elements = f->type == FIELD_STRINGS ? "str" : f->type == FIELD_LIST ? "dict" : NULL;
+	switch (f->type) {
+	case FIELD_BOOL:
+		return "bool";
+	case FIELD_INT:
+		return "int";
+	case FIELD_STRING:
+	case FIELD_ENUM:
+	case FIELD_DURATION:
+		return "str";
+	case FIELD_STRINGS:
+	case FIELD_LIST:
+		return "list";
+	case FIELD_PAIRS:
+	case FIELD_CREDENTIALS:
+	case FIELD_OBJECT:
+		return "dict";
+	case FIELD_CREDENTIAL:
+		return "raw";
+	default:
+		assert_ptr_equal(f->custom, &optional_bool_custom);
+		return "bool";
+	}
+}
+
+static bool has_secret(const struct field *f)
+{
+	bool found = field_is_secret(f);
+
+	for (size_t i = 0; f->sub && i < f->sub->n_fields; i++)
+		found |= has_secret(&f->sub->fields[i]);
+	return found;
+}
+
+static void ansible_documentation(struct buf *page)
+{
+	for (size_t i = 0; i < monitor_request_schema.n_fields; i++) {
+		const struct field *f = &monitor_request_schema.fields[i];
+		const char *elements, *type = ansible_type(f, &elements);
+
+		if (f->flags & FIELD_WIRE)
+			continue;
+		say(page, "      %s:\n        description: |-\n          %s\n        type: %s\n",
+			f->name, f->doc, type);
+		if (elements)
+			say(page, "        elements: %s\n", elements);
+	}
+}
+
+static void ansible_arguments(struct buf *page)
+{
+	for (size_t i = 0; i < monitor_request_schema.n_fields; i++) {
+		const struct field *f = &monitor_request_schema.fields[i];
+		const char *elements, *type = ansible_type(f, &elements);
+
+		if (!(f->flags & FIELD_WIRE))
+			say(page, "    %s=dict(type=\"%s\"%s%s%s%s),\n", f->name, type,
+				elements ? ", elements=\"" : "", elements ? elements : "",
+				elements ? "\"" : "", has_secret(f) ? ", no_log=True" : "");
+	}
+}
+
 /* ---- the parts */
 
 // clang-format off
@@ -506,6 +575,8 @@ static const struct part parts[] = {
 	MAN(CLI_PAGE, "discover.yml", mdoc_discovery),
 	MAN(CLI_PAGE, "sources", mdoc_sources),
 	MAN(COORDINATOR_PAGE, "keys", mdoc_coordinator_keys),
+	{MODULE, "# made from the code: documentation\n", "      # end\n", ansible_documentation},
+	{MODULE, "# made from the code: arguments\n", "    # end\n", ansible_arguments},
 };
 
 static void the_pages_say_what_the_code_says(void **state UNUSED)

@@ -111,24 +111,19 @@ static void a_probe_needs_all_hosts_for_a_seat(void **state UNUSED)
 	// clang-format off
 	static const struct {
 		const char *members;
-		bool is_old;
 		const char *words;
 	} cases[] = {
-		{"'tcp': 'a.test:1', 'request': {" B "}", false, "may and can"},
-		{"'tcp': 'a.test:1', 'request': {" B "}", true, "is too old for request.other_hosts"},
-		{"'tcp': 'a.test:1'", true, "may and can"},
-		{"'tcp': '10.0.0.1:1', 'request': {" B "}", false, "may not contact 10.0.0.1"},
-		{"'tcp': 'a.test:1', 'request': {'other_hosts': ['b.test', '10.0.0.2']}", false, "may not contact 10.0.0.2"},
-		{"'dns': 'a.test', 'request': {'server': 'n.test', 'other_hosts': ['10.0.0.2']}", false, "may not contact 10.0.0.2"},
-		{"'http': 'http://a.test/', 'request': {'connect_to': 'o.test:80', 'other_hosts': ['::1']}", false, "may not contact ::1"},
-		{"'tcp': 'a.test:1', 'request': {'other_hosts': ['2600::1']}", false, "has no IPv6"},
+		{"'tcp': 'a.test:1', 'request': {" B "}", "may and can"},
+		{"'tcp': '10.0.0.1:1', 'request': {" B "}", "may not contact 10.0.0.1"},
+		{"'tcp': 'a.test:1', 'request': {'other_hosts': ['b.test', '10.0.0.2']}", "may not contact 10.0.0.2"},
+		{"'dns': 'a.test', 'request': {'server': 'n.test', 'other_hosts': ['10.0.0.2']}", "may not contact 10.0.0.2"},
+		{"'http': 'http://a.test/', 'request': {'connect_to': 'o.test:80', 'other_hosts': ['::1']}", "may not contact ::1"},
+		{"'tcp': 'a.test:1', 'request': {'other_hosts': ['2600::1']}", "has no IPv6"},
 	};
 	// clang-format on
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		char *types[] = {(char[]){"tcp"}, (char[]){"http"}, (char[]){"dns"}};
-		const struct capabilities can = {.ipv4 = true,
-			.other_hosts = !cases[i].is_old,
-			.types = {types, ARRAY_LEN(types)}};
+		const struct capabilities can = {.ipv4 = true, .types = {types, ARRAY_LEN(types)}};
 		const struct policy policy = {};
 		struct monitor m = valid(cases[i].members);
 		char words[RESTRICTION_TEXT_SIZE];

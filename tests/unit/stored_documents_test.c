@@ -270,7 +270,7 @@ static void write_record(const char *release)
 static void new_fields_have_a_version(void **state UNUSED)
 {
 	json_t *fields = present_fields(), *record = read_record();
-	char *missing = undeclared(fields, record, stored_fields());
+	char *missing = undeclared(fields, record, min_version_fields());
 
 	if (missing[0])
 		fail_msg(
@@ -338,7 +338,7 @@ static void rows_name_existing_fields(void **state UNUSED)
 {
 	json_t *fields = present_fields();
 
-	for (const struct stored_field *row = stored_fields(); row->path; row++) {
+	for (const struct stored_field *row = min_version_fields(); row->path; row++) {
 		/* A sender has the keys of a channel. */
 		char *path = strncmp(row->path, "senders.", strlen("senders.")) == 0
 				     ? mem_printf("channels%s", strchr(row->path, '.'))

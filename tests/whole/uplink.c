@@ -97,8 +97,13 @@ static void contact_cb(void *arg)
 		uplink_report(u, (struct report){0});
 		return;
 	}
-	schema_defaults(&capabilities_schema, &hello.capabilities);
-	hello.capabilities.ipv4 = hello.capabilities.icmp = hello.capabilities.compares = true;
+	json_t *abilities = json_pack("{s:b, s:b, s:b, s:i}", "ipv4", true, "icmp", true,
+		"compares", true, "release", INT32_MAX);
+
+	/* By name, because this file is also compiled with the previous release. */
+	ensure(schema_decode(&capabilities_schema, SCHEMA_WIRE, abilities, &hello.capabilities,
+		       &(struct problems){}) == 0);
+	json_decref(abilities);
 	if (u->announce)
 		u->announce(&hello.capabilities);
 	send_message(u, MESSAGE_HELLO, &hello);

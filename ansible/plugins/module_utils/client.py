@@ -24,7 +24,6 @@ SOCKETS = ("/run/quorate-coordinator/api.sock", "/var/lib/quorate-coordinator/ap
 KEY_FILES = ("/var/lib/quorate-coordinator/admin.key",)
 ANSWER_MAX_BYTES = 64 * 1024 * 1024
 FIRST_RESULTS_S = 30  # the coordinator's longest wait
-DEFAULTS_RELEASE = "0.11"  # as in proto/base/version.h
 
 
 def argument_spec(**more):
@@ -173,17 +172,6 @@ class Client:
         if status // 100 == 2:
             return answer
         raise ApiError(self._problem(status, answer), status)
-
-    def create(self, path, body, query=""):
-        """POST with the defaults that this collection documents. An older coordinator rejects the parameter before any change."""
-        try:
-            return self.call("POST", "%s?defaults=%s%s" % (path, DEFAULTS_RELEASE, query), body)
-        except ApiError as e:
-            if e.status != 400 or "'defaults'" not in str(e):
-                raise
-            raise ApiError("the coordinator has version %s, and this collection needs the defaults of %s, so nothing was changed; "
-                           "upgrade the coordinator, or use the collection of its version"
-                           % (self.call("GET", "/status")["version"], DEFAULTS_RELEASE), e.status) from None
 
     def await_first_results(self, module, ids):
         """The first results of the monitors IDS. Their change is stored, so an error only warns."""

@@ -118,8 +118,6 @@ def find_window(client: Client, module: AnsibleModule, *members: str) -> dict[st
         # In check mode, the monitors may be those that an earlier task would create.
         if e.status == 404 or (module.check_mode and "there is no monitor" in str(e)):
             return None
-        if e.status == 405:
-            raise ApiError("this module needs a coordinator of version 0.11.0 or newer; nothing was changed") from None
         raise
     return window
 
@@ -135,7 +133,7 @@ def warn_of_others(client: Client, module: AnsibleModule) -> None:
 
 def start(client: Client, module: AnsibleModule, running: dict[str, Any] | None) -> dict[str, Any]:
     """The new window begins before the running one ends, so that no alert opens in between."""
-    window: dict[str, Any] = client.create("/maintenances", {**given(module, *SELECTION, "announce"), "for": module.params["duration"]})
+    window: dict[str, Any] = client.call("POST", "/maintenances", {**given(module, *SELECTION, "announce"), "for": module.params["duration"]})
     if running:
         client.call("POST", path_of("maintenances", running["id"]) + "/end")
     for warning in window.get("warnings", []):

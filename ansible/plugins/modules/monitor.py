@@ -81,63 +81,168 @@ options:
     type: dict
   request:
     description:
-      - How the check is made. Options that are not listed here go into C(request) of I(options), which then replaces this one.
+      - How the check is made. C(man quorate-monitors) says which types have each option. Credentials are never shown.
     type: dict
     suboptions:
+      # made from the code: documentation
       method:
-        description:
-          - The HTTP method.
+        description: |-
+          The HTTP method; only GET or HEAD for redirect.
         type: str
       headers:
-        description:
-          - HTTP headers. Their values are secrets, and never shown.
+        description: |-
+          Request headers, sent as given.
         type: dict
       body:
-        description:
-          - The HTTP body. It is a secret, and never shown.
-        type: str
+        description: |-
+          Request body.
+        type: raw
       family:
-        description:
-          - C(auto), C(ipv4) or C(ipv6).
+        description: |-
+          Address family to use; both: IPv4 and IPv6 are checked in parallel, and both must succeed.
         type: str
-      verify:
-        description:
-          - Whether certificates are verified.
-        type: bool
-      packets:
-        description:
-          - How many packets a ping check sends.
-        type: int
-      packet_interval:
-        description:
-          - Time between two of them, for example C(200ms).
+      addresses:
+        description: |-
+          Which addresses of the name are checked; any: the first that accepts a connection; all: each one, 16 at most.
         type: str
       other_hosts:
-        description:
-          - Further hosts that get the same check.
+        description: |-
+          Further hosts that get the same check and credentials, in the place of the host of connect_to, of server, or else of the target.
         type: list
         elements: str
-        version_added: 0.11.0
-      connect_to:
-        description:
-          - The C(host:port) to connect to instead of that of the URL.
-        type: str
-        version_added: 0.11.0
-      server:
-        description:
-          - The name server that a DNS check asks.
-        type: str
-        version_added: 0.11.0
-      http_version:
-        description:
-          - C(auto), C(1.1), C(2) or C(3).
-        type: str
-        version_added: 0.11.0
-      post_quantum:
-        description:
-          - Whether the TLS ClientHello is as large as that of a browser.
+      verify:
+        description: |-
+          Whether certificates must be valid; their details are recorded either way.
         type: bool
-        version_added: 0.11.0
+      post_quantum:
+        description: |-
+          Whether the TLS ClientHello is as large as that of a browser, which has a post-quantum key. On by default for http, redirect, journey, websocket, and tls on port 443.
+        type: bool
+      auth:
+        description: |-
+          Authentication, sent only to the target's origin and to credential_hosts.
+        type: dict
+      client_certificate:
+        description: |-
+          Client certificate and private key (PEM, in one string), presented only to the target's origin and to credential_hosts, on request.
+        type: raw
+      credential_hosts:
+        description: |-
+          Hosts that receive the monitor's headers and other credentials, besides the target's origin: exact names, on any port.
+        type: list
+        elements: str
+      proxy:
+        description: |-
+          The HTTP proxy to use, by its name in the probe configuration; only probes that define it run the check.
+        type: str
+      connect_to:
+        description: |-
+          The host:port to connect to instead of the URL's; the request and TLS verification still use the URL's host.
+        type: str
+      http_version:
+        description: |-
+          HTTP version; auto: 2 if TLS negotiates it, else 1.1; 2 with http:// uses prior knowledge; 3: only QUIC for the target's origin.
+        type: str
+      compression:
+        description: |-
+          Whether to request a compressed body (gzip, deflate); the decompressed body is evaluated. On by default for http, unless expect.headers or a header Accept-Encoding or Range is given.
+        type: bool
+      cookies:
+        description: |-
+          Whether cookies are kept from one redirect to the next, as a browser would, and discarded after the check; on by default with follow: true, unless there is a Cookie header.
+        type: bool
+      packets:
+        description: |-
+          Packets per check.
+        type: int
+      packet_interval:
+        description: |-
+          Time between two packets.
+        type: str
+      size:
+        description: |-
+          Payload size in bytes, excluding headers of 28 (IPv4) or 48 (IPv6) bytes.
+        type: int
+      df:
+        description: |-
+          Whether packets must not be fragmented in transit.
+        type: bool
+      ttl:
+        description: |-
+          TTL of the packets, hop limit in IPv6; the system default if omitted.
+        type: int
+      source:
+        description: |-
+          The source address, which must belong to the probe; chosen by the system if omitted.
+        type: str
+      tls:
+        description: |-
+          Whether TLS starts immediately after connecting.
+        type: bool
+      starttls:
+        description: |-
+          The protocol that upgrades to TLS (STARTTLS); none if omitted.
+        type: str
+      server_name:
+        description: |-
+          The server name (SNI), which the certificate must match; the target's host if omitted.
+        type: str
+      alpn:
+        description: |-
+          Application protocols (ALPN) to offer, for example h2; the server must accept one.
+        type: list
+        elements: str
+      dialogue:
+        description: |-
+          What to expect and to send, step by step; [] for nothing. If omitted, a check of the open port 21, 25 or 587 without TLS expects the greeting ^220.
+        type: list
+        elements: dict
+      send:
+        description: |-
+          What to send. Over UDP, \xHH is a byte, and \r \n \t \0 \\ are as in C; an empty datagram if omitted.
+        type: raw
+      grpc_service:
+        description: |-
+          The service whose health is checked; the server as a whole if omitted.
+        type: str
+      directory:
+        description: |-
+          The RDAP bootstrap list that maps domains to registries (RFC 9224); IANA's if omitted.
+        type: str
+      whois:
+        description: |-
+          The WHOIS server, host or host:port, to query instead of RDAP; with a directory, only for domains that it does not list.
+        type: str
+      host:
+        description: |-
+          The host that the program checks, a name or an address, if its command takes one.
+        type: str
+      arguments:
+        description: |-
+          Values for the program's arguments, by their names in the probe configuration.
+        type: dict
+      server:
+        description: |-
+          The name server: host or host:port (53; 853 for tls), tls://host, or an https:// URL; the probe's own resolver if omitted.
+        type: str
+      record:
+        description: |-
+          The record type to query.
+        type: str
+      transport:
+        description: |-
+          Transport of the query; udp falls back to tcp when the response is truncated; https uses /dns-query unless server is a URL.
+        type: str
+      recursion:
+        description: |-
+          Whether recursion is desired (flag RD).
+        type: bool
+      hosts:
+        description: |-
+          Hosts that the page may load from, besides the target's with and without www: names, *.example.net for all below a name, or "*" for all.
+        type: list
+        elements: str
+      # end
   expect:
     description:
       - 'What is judged, for example C({status: [2xx], body_contains: Welcome}).'
@@ -255,7 +360,49 @@ from ansible_collections.quorate.quorate.plugins.module_utils.unlogged import Un
 
 FIELDS = ("name", "external_id", "organization", "type", "target", "interval", "timeout", "enabled", "service", "memo", "labels", "regions",
           "quorum", "alert", "request", "expect")
-SECRETS = ("request.headers", "request.body")
+REQUEST = dict(
+    # made from the code: arguments
+    method=dict(type="str"),
+    headers=dict(type="dict", no_log=True),
+    body=dict(type="raw", no_log=True),
+    family=dict(type="str"),
+    addresses=dict(type="str"),
+    other_hosts=dict(type="list", elements="str"),
+    verify=dict(type="bool"),
+    post_quantum=dict(type="bool"),
+    auth=dict(type="dict", no_log=True),
+    client_certificate=dict(type="raw", no_log=True),
+    credential_hosts=dict(type="list", elements="str"),
+    proxy=dict(type="str"),
+    connect_to=dict(type="str"),
+    http_version=dict(type="str"),
+    compression=dict(type="bool"),
+    cookies=dict(type="bool"),
+    packets=dict(type="int"),
+    packet_interval=dict(type="str"),
+    size=dict(type="int"),
+    df=dict(type="bool"),
+    ttl=dict(type="int"),
+    source=dict(type="str"),
+    tls=dict(type="bool"),
+    starttls=dict(type="str"),
+    server_name=dict(type="str"),
+    alpn=dict(type="list", elements="str"),
+    dialogue=dict(type="list", elements="dict", no_log=True),
+    send=dict(type="raw", no_log=True),
+    grpc_service=dict(type="str"),
+    directory=dict(type="str"),
+    whois=dict(type="str"),
+    host=dict(type="str"),
+    arguments=dict(type="dict"),
+    server=dict(type="str"),
+    record=dict(type="str"),
+    transport=dict(type="str"),
+    recursion=dict(type="bool"),
+    hosts=dict(type="list", elements="str"),
+    # end
+)
+SECRETS = tuple("request." + name for name, option in REQUEST.items() if option.get("no_log"))
 
 
 def without_none(value):
@@ -267,7 +414,11 @@ def without_none(value):
 
 def described(params):
     """The monitor as the API takes it."""
-    return dict(without_none(dict((f, params[f]) for f in FIELDS)), **(params["options"] or {}))
+    monitor = without_none(dict((f, params[f]) for f in FIELDS))
+    for name, value in monitor.get("request", {}).items():
+        if REQUEST[name]["type"] == "raw" and not isinstance(value, dict):  # a text, or {secret: NAME}
+            monitor["request"][name] = str(value)
+    return dict(monitor, **(params["options"] or {}))
 
 
 def shown(value, hidden, path=""):
@@ -303,7 +454,7 @@ def job_of(client, module, item):
 
 def present(client, module):
     monitor, hidden = with_numbers(described(module.params), "monitors"), SECRETS + tuple(module.params["options"] or ())
-    response = client.create("/apply", dict(monitors=[monitor], dry_run=module.check_mode), "&altered=true" if module.params["wait"] else "")
+    response = client.call("POST", "/apply?altered=true" if module.params["wait"] else "/apply", dict(monitors=[monitor], dry_run=module.check_mode))
     item = response["items"][0]
     if item["kind"] != "unchanged":
         warn(module, item)
@@ -320,7 +471,7 @@ def absent(client, module):
     found = client.find(path_of("monitors", module.params["external_id"] or module.params["name"]))
     if not found:
         return dict(changed=False, kind="unchanged", id=None)
-    consequences = client.find(path_of("monitors", found["id"]) + "/removal-warnings") or {}  # older coordinators lack the operation
+    consequences = client.call("GET", path_of("monitors", found["id"]) + "/removal-warnings")
     if not module.check_mode:
         client.call("DELETE", path_of("monitors", found["id"]))
     warn(module, consequences)
@@ -345,20 +496,7 @@ def main():
         regions=dict(type="list", elements="str"),
         quorum=dict(type="dict"),
         alert=dict(type="dict"),
-        request=dict(type="dict", options=dict(
-            method=dict(type="str"),
-            headers=dict(type="dict", no_log=True),
-            body=dict(type="str", no_log=True),
-            family=dict(type="str"),
-            verify=dict(type="bool"),
-            packets=dict(type="int"),
-            packet_interval=dict(type="str"),
-            other_hosts=dict(type="list", elements="str"),
-            connect_to=dict(type="str"),
-            server=dict(type="str"),
-            http_version=dict(type="str"),
-            post_quantum=dict(type="bool"),
-        )),
+        request=dict(type="dict", options=REQUEST),
         expect=dict(type="dict"),
         options=dict(type="dict", no_log=True),
         wait=dict(type="bool", default=True),

@@ -112,12 +112,7 @@ def check_monitors(client: Client, module: AnsibleModule, path: str) -> list[dic
 
 def present(client: Client, module: AnsibleModule, path: str) -> str:
     body = {"value": re.sub(r"\r?\n\Z", "", module.params["value"])}
-    try:
-        kind: str = client.call("PUT", path + "?dry_run=true", body)["kind"]
-    except ApiError as e:
-        if "dry_run" not in str(e):
-            raise
-        raise ApiError("this coordinator cannot compare secrets; upgrade it") from None
+    kind: str = client.call("PUT", path + "?dry_run=true", body)["kind"]
     if kind != "unchanged" and not module.check_mode:
         for warning in client.call("PUT", path, body).get("warnings") or []:
             module.warn(f"secret '{module.params['name']}': {warning['path']}: {warning['message']}")

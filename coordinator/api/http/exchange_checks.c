@@ -110,18 +110,11 @@ static bool check_query(struct exchange *rq)
 		return true;
 	for (size_t i = 0; i < rq->target.n_query; i++) {
 		const char *name = rq->target.query[i].name;
-		const char *value = rq->target.query[i].value;
 
 		if (!word_in(rq->route->query, name)) {
 			exchange_refuse(rq, 400, "bad-query",
 				"unknown query parameter '%.64s'; accepted: %s", name,
 				rq->route->query ? rq->route->query : "none");
-			return false;
-		}
-		if (strcmp(name, "defaults") == 0 && !text_same(value, DEFAULTS_RELEASE)) {
-			exchange_refuse(rq, 400, "bad-query",
-				"query parameter defaults: '%.64s'; accepted: %s",
-				value ? value : "", DEFAULTS_RELEASE);
 			return false;
 		}
 	}

@@ -46,7 +46,8 @@ static json_t *problem_list(const struct problems *problems)
 
 	for (size_t i = 0; i < problems->n; i++) {
 		const struct problem *p = &problems->item[i];
-		json_t *item = json_pack("{s:s, s:s}", "path", p->path, "message", p->message);
+		json_t *item = json_pack("{s:s, s:s, s:s*}", "path", p->path, "message", p->message,
+			"code", p->kind == PROBLEM_QUOTA ? "quota" : NULL);
 
 		/*
 		 * DETAIL may be cut in the middle of a character, or quote something that is not

@@ -6,7 +6,8 @@
 
 // clang-format off
 
-OBJECT(mistake) = {{"path", "text", "The field, such as monitors[3].interval; empty: the whole document."}, {"message", "text", NULL}, END};
+OBJECT(mistake) = {{"path", "text", "The field, such as monitors[3].interval; empty: the whole document."}, {"message", "text", NULL},
+	{"code?", "text", "quota: the monitor would exceed a quota of its organization."}, END};
 OBJECT(problem) = {
 	{"type", "text", "urn:quorate:problem: followed by an error code."},
 	{"title", "text", "The reason phrase of the status code."},

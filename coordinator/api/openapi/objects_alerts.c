@@ -87,6 +87,8 @@ OBJECT(vote) = {
 	{"last_said?", "verdict", "The last vote of a silent voter, which keeps an alert open."},
 	{"detail?", "result", NULL},
 	{"address?", "result", NULL},
+	{"reported_by?", "result", NULL},
+	{"forbidden?", "result", NULL},
 	{"status?", "result|null", NULL},
 	{"value?", "result|null", NULL},
 	{"seen?", "result|null", NULL},
@@ -140,6 +142,8 @@ OBJECT(cause) = {
 	{"ja?", "text", "The same in Japanese."},
 	{"unconfirmed?", "boolean", "Present if only one seat has ever seen the certificate, if the failing seats of a regional alert shared a provider or a host, if the missing report of a job is excused, or if a failures alert has opened without expect.failures. Such an alert wakes nobody."},
 	{"pattern?", "text", "Of a failures alert: partial_outage or intermittent. Alerts of 0.6.0 and older lack it."},
+	{"status?", "integer", "With the code http.status: the status of the response."},
+	{"packet_loss?", "boolean", "Present if a failures alert is about lost pings."},
 	{"blocked?", "boolean", "Present if all seats got status 403 or 429, or a bot challenge: the probes may be blocked."},
 	END};
 OBJECT(evidence) = {
@@ -156,6 +160,8 @@ OBJECT(faulty_probe) = {
 	{"name", "text", NULL},
 	{"region", "text", "* for several probes."},
 	{"fault", "text", "The problem: lost, dissent, twins, flood, quarantine, excluded; sight: several are silent at once; unproven: some cannot reach the targets of the listed monitors; quorum: too few vote to confirm an outage."},
+	{"silent?", "integer", "With the fault sight: the number of silent probes."},
+	{"total?", "integer", "With the fault sight: the number of all probes."},
 	END};
 OBJECT(past_act) = {{"what", "text", "acknowledged, closed or reopened."}, {"at", "time", NULL}, {"by", "text", NULL}, END};
 OBJECT(comment) = {{"at", "time", NULL}, {"by", "text", NULL}, {"text", "text", NULL}, END};

@@ -71,7 +71,7 @@ static const struct openapi_member parameters[] = {
 	{"deleteOrganization.purge", "boolean",
 		"Also deletes its history, in the background. The organization may be removed already."},
 	{"defaults", "text",
-		"Accepted: " DEFAULTS_RELEASE ". An older coordinator rejects the parameter, so it cannot store an object with the defaults of its release."},
+		"Has no effect. Programs of version 0.11.0 send it."},
 	{"getHeartbeat.script", "boolean", "Also returns the shell script that runs the job and reports its outcome."},
 	{"altered", "boolean", "Lists the monitors whose check is new or changed, for awaitFirstResults. Unlike with wait, the change is confirmed first."},
 	{"wait", "boolean", "Waits for the first results of the checks that the change creates or alters, at most 30 seconds, and returns them as first_results."},

@@ -126,8 +126,7 @@ static void examine_address(
 
 static bool is_lack_of_ability(enum restriction restriction)
 {
-	return restriction == RESTRICTION_URL_SECRET || restriction == RESTRICTION_SAME ||
-	       restriction == RESTRICTION_HOSTS || restriction == RESTRICTION_HTTP3;
+	return restriction == RESTRICTION_AGE || restriction == RESTRICTION_HTTP3;
 }
 
 /* Such a probe gets no seat, so the quorum would shrink without a word. */

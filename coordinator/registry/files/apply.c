@@ -434,9 +434,13 @@ static bool is_about_monitors(const struct problem *problem)
 
 static void add_problems(struct problems *p, const struct problems *more, bool monitors_valid)
 {
-	for (size_t i = 0; i < more->n; i++)
+	for (size_t i = 0; i < more->n; i++) {
+		size_t before = p->n;
+
 		if (monitors_valid || !is_about_monitors(&more->item[i]))
 			problems_add(p, more->item[i].path, "%s", more->item[i].message);
+		problems_set_kind(p, before, more->item[i].kind);
+	}
 	p->total += more->total - more->n;
 }
 

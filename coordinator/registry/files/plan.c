@@ -231,6 +231,17 @@ static void plan_domain(
 		registry_keep_stated_seats(m);
 }
 
+static bool has_same_destination(const struct monitor *a, const struct monitor *b)
+{
+	json_t *x = schema_marked_values(&monitor_schema, a, FIELD_DESTINATION),
+	       *y = schema_marked_values(&monitor_schema, b, FIELD_DESTINATION);
+	bool same = json_equal(x, y);
+
+	json_decref(x);
+	json_decref(y);
+	return same;
+}
+
 /* Gives the parsed monitor its identity and revision. */
 static void plan_identify(struct plan_item *item, const struct registered *old)
 {
@@ -244,9 +255,8 @@ static void plan_identify(struct plan_item *item, const struct registered *old)
 	}
 	m->id = old->m.id;
 	m->revision = old->m.revision;
-	bool has_same_target = m->type == old->m.type && strcmp(m->target, old->m.target) == 0 &&
-			       strings_same(&m->request->other_hosts, &old->m.request->other_hosts);
-	m->retargeted_wall_ms = has_same_target ? old->m.retargeted_wall_ms : clock_wall_ms();
+	m->retargeted_wall_ms =
+		has_same_destination(m, &old->m) ? old->m.retargeted_wall_ms : clock_wall_ms();
 	item->kind = same_document(m, &old->m) ? PLAN_UNCHANGED : PLAN_UPDATE;
 	if (item->kind == PLAN_UPDATE && !monitor_same_check(m, &old->m))
 		m->revision++;

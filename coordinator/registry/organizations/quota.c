@@ -100,11 +100,8 @@ static void add(struct use **uses, const char *key, int64_t monitors, int64_t ra
 	free(use);
 }
 
-static char *key_on_host(const struct monitor *m, int i)
+static char *key_on_host(const struct monitor *m, const char *host)
 {
-	char host[MONITOR_HOST_SIZE];
-
-	monitor_limited_host(m, i, host);
 	return mem_printf("%s %s", m->organization, host);
 }
 
@@ -118,12 +115,14 @@ static void change_use(struct use **uses, const struct monitor *m, int64_t seats
 	int64_t rate = m->enabled ? 60000 * RATE_ONE / m->interval_ms * seats * m->quorum.per_seat *
 					    check_rates_weight(m)
 				  : 0;
+	struct limited_hosts hosts;
 
 	if (strcmp(m->organization, ORGANIZATION_DEFAULT) == 0)
 		return;
-	add(uses, m->organization, sign, sign * rate * monitor_count_hosts(m));
-	for (int i = 0; i < monitor_count_hosts(m); i++) {
-		char *on_host = key_on_host(m, i);
+	monitor_limited_hosts(m, &hosts);
+	add(uses, m->organization, sign, sign * rate * hosts.n);
+	for (int i = 0; i < hosts.n; i++) {
+		char *on_host = key_on_host(m, hosts.name[i]);
 		add(uses, on_host, sign, sign * rate);
 		free(on_host);
 	}
@@ -167,14 +166,17 @@ static bool exceeds(int64_t now, int64_t more, int64_t quota)
 static void check_hosts(const struct use *uses, const struct use *changes, const struct monitor *m,
 	int64_t quota, const char *path, struct problems *p)
 {
-	for (int i = 0; quota != UNSET && i < monitor_count_hosts(m); i++) {
-		char *key = key_on_host(m, i);
+	struct limited_hosts hosts;
+
+	monitor_limited_hosts(m, &hosts);
+	for (int i = 0; quota != UNSET && i < hosts.n; i++) {
+		char *key = key_on_host(m, hosts.name[i]);
 		const struct use *now = find(uses, key), *change = find(changes, key);
 
 		if (exceeds(now->rate, change->rate, quota * RATE_ONE))
 			problems_add(p, path,
 				"organization '%s' would check %s %lld times per minute; its quota is %lld (quotas.checks_of_host in coordinator.yml)",
-				m->organization, strchr(key, ' ') + 1,
+				m->organization, hosts.name[i],
 				(long long)((now->rate + change->rate) / RATE_ONE),
 				(long long)quota);
 		free(key);
@@ -203,6 +205,7 @@ static void check_uses(struct registry *r, const struct use *uses, const struct 
 			 *change = find(changes, m->organization);
 	struct quotas quota = quotas_of(r, m->organization);
 	char path[REGISTRY_PATH_BYTES];
+	size_t before = p->n;
 
 	if (exceeds(now->monitors, change->monitors, quota.monitors))
 		problems_add(p, base,
@@ -221,6 +224,7 @@ static void check_uses(struct registry *r, const struct use *uses, const struct 
 	check_hosts(uses, changes, m, quota.checks_of_host, path, p);
 	if (check_traits(m->type)->needs_browser)
 		check_browsers(uses, changes, m, quota.browser_checks, path, p);
+	problems_set_kind(p, before, PROBLEM_QUOTA);
 }
 
 /* Seats change with the probes, so the registry keeps an upper bound. The seats are counted only if

@@ -55,16 +55,16 @@ static size_t list_charges(const struct registry *r, const struct monitor *m, in
 {
 	const struct quotas quotas = quotas_of(r, m->organization);
 	int64_t each = (int64_t)n_probes * check_rates_weight(m);
-	char host[MONITOR_HOST_SIZE];
+	struct limited_hosts hosts;
 
 	if (n_probes == 0 || strcmp(m->organization, ORGANIZATION_DEFAULT) == 0)
 		return 0;
-	size_t n = write_charge(out, m, "checks", "", each * monitor_count_hosts(m), quotas.checks);
+	monitor_limited_hosts(m, &hosts);
+	size_t n = write_charge(out, m, "checks", "", each * hosts.n, quotas.checks);
 
-	for (int i = 0; i < monitor_count_hosts(m); i++) {
-		monitor_limited_host(m, i, host);
-		n += write_charge(&out[n], m, "checks_of_host", host, each, quotas.checks_of_host);
-	}
+	for (int i = 0; i < hosts.n; i++)
+		n += write_charge(
+			&out[n], m, "checks_of_host", hosts.name[i], each, quotas.checks_of_host);
 	if (check_traits(m->type)->needs_browser)
 		n += write_charge(&out[n], m, "browser_checks", "", each, quotas.browser_checks);
 	return n;

@@ -403,8 +403,7 @@ void registry_refuse_channel_secret(struct registry *r, const char *name, struct
 
 /* ---- changing */
 
-/* IN, or a copy of it with the lists of OLD (may be NULL) that IN omits and older clients do not
- * know; a new reference. */
+/* IN, or a copy of it with the lists of OLD (may be NULL) that IN may omit; a new reference. */
 static json_t *with_kept_lists(const json_t *in, const struct receivers *old)
 {
 	static const char *const kept[] = {"rotas", "people", "senders"};

@@ -103,7 +103,7 @@ const struct receivers *registry_next_receivers(struct registry *r, const struct
 /*
  * IN: {"channels", "groups", "routes", "rotas", "people", "senders"}, which replace all that
  * ORGANIZATION has; with "revision", only if this is the present one. Rotas, people and senders
- * stay if IN has no member for them, because older clients do not know them. The caller has checked
+ * stay if IN has no member for them, so that a script for channels removes nobody. The caller has checked
  * the keys of the channels. With ONLY_CHECK nothing is stored, and DONE is not called.
  */
 MUST_CHECK int registry_set_receivers(struct registry *r, const char *organization,

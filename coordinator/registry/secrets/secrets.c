@@ -96,7 +96,7 @@ json_t *registry_monitor_for_voters(struct registry *r, struct monitor *m)
 	struct filling filling = {.registry = r};
 	json_t *out = encode_filled(&filling, m);
 
-	/* Older probes do not know these, and none needs them. */
+	/* No probe needs these. */
 	json_object_del(out, "source");
 	json_object_del(out, "retargeted_at");
 	json_object_del(json_object_get(out, "quorum"), "second_opinion");

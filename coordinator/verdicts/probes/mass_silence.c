@@ -47,9 +47,9 @@ static void update_mass_silence_alert(
 	struct verdicts *v, enum alert_step step, const struct mass_silence_facts *f)
 {
 	char id[ID_TEXT_SIZE], text[256];
-	json_t *synthetic_probe =
-		json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&mass_silence_id, id), "name",
-			"several probes", "region", "*", "fault", "sight");
+	json_t *synthetic_probe = json_pack("{s:s, s:s, s:s, s:s, s:i, s:i}", "id",
+		id_format(&mass_silence_id, id), "name", "several probes", "region", "*", "fault",
+		"sight", "silent", f->silent, "total", f->probes);
 	struct alert_facts facts = {
 		.kind = ALERT_PROBE,
 		.severity = v->silence.slot.severity,

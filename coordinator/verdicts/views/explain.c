@@ -313,21 +313,19 @@ static json_t *explain_mute(struct verdicts *v, const struct monitor *m)
 }
 
 /* The registry knows the probes' limits only for a literal address. For a name, a vote has the
- * address in its detail (probe/engine/check.c). */
+ * address as `forbidden`. */
 static json_t *explain_address_remedy(struct registry *r, const struct monitor *m, json_t *votes)
 {
-	char address[INET6_ADDRSTRLEN], remedy[RESTRICTION_REMEDY_SIZE];
+	char remedy[RESTRICTION_REMEDY_SIZE];
 	const json_t *vote;
 	size_t i;
 
 	json_array_foreach (votes, i, vote) {
-		const char *rest = strstr(member_text_or_empty(vote, "detail"), " resolves to "),
-			   *why;
+		const char *address = member_text(vote, "forbidden"), *why;
 		struct cidr parsed;
 
 		if (text_same(member_text(vote, "reason"), reason_code(REASON_INTERNAL_POLICY)) &&
-			rest && sscanf(rest, " resolves to %45[^,]", address) == 1 &&
-			cidr_parse(address, &parsed, &why) == 0)
+			address && cidr_parse(address, &parsed, &why) == 0)
 			return json_string(remedy_for_target(r, m, address, remedy));
 	}
 	return NULL;

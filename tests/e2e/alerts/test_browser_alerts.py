@@ -90,11 +90,10 @@ def test_browser_picture(lab: Lab) -> None:
 def test_browser_capacity(lab: Lab) -> None:
     """Browser monitors go only to probes that have a browser and room for them, and explain says why the others have none."""
     c = lab.coordinator(quotas={"browser_checks": 1}).start()
-    MockProbe(lab, c, "old")
     MockProbe(lab, c, "plain", browser_checks_per_minute=0)
     MockProbe(lab, c, "strict", browser_checks_per_minute=10, methods=["GET"])
-    refused = c.api.call("POST", f"{V1}/monitors", {"name": "shop", "browser": "https://shop.test/", "regions": ["old", "plain", "strict"]})
-    for words in ("is too old for checks of type browser", "has no browser (package quorate-browser)", "sends no HEAD"):
+    refused = c.api.call("POST", f"{V1}/monitors", {"name": "shop", "browser": "https://shop.test/", "regions": ["plain", "strict"]})
+    for words in ("has no browser (package quorate-browser)", "sends no HEAD"):
         check(refused.status == 422 and words in refused.body.decode(), f"{words}: {refused}")
 
     small = MockProbe(lab, c, "small", browser_checks_per_minute=1)

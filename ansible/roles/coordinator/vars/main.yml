@@ -18,7 +18,7 @@ quorate_coordinator_doors: >-
   {%- set _ = doors.append(('[' ~ host ~ ']' if ':' in host else host) ~ ':' ~ quorate_coordinator_port) -%}
   {%- endfor -%}
   {{ doors }}
-# The installed value stays until it is discarded, because the previous release has no default.
+# The installed value stays until it is discarded, because a run must not change when people are woken.
 quorate_coordinator_kept_wake_after: >-
   {{ '' if 'wake_after' in [quorate_coordinator_discard] | flatten | join(',') | split(',') | map('trim') | list
      else quorate_coordinator_installed_config.wake_after | default('') }}
