@@ -2,10 +2,12 @@
 /*
  * Indexes the open alerts by cause (messages/cause.h): the host, the domain that does not resolve,
  * or the parent that is down. A parent that is up is not a cause, since its children fail
- * independently.  Acknowledging a cause creates a *cover*: a record that lasts CAUSE_COVER_MS. An
- * alert that opens meanwhile, with that cause and no higher severity, is acknowledged in the same
- * person's name. Covers are stored in the table of secret URLs (registry/access/secret_urls.h),
- * whose entries expire automatically.
+ * independently.
+ *
+ * Acknowledging a cause creates a *cover*: a record that lasts CAUSE_COVER_MS. An alert that opens
+ * meanwhile, with that cause and no higher severity, is acknowledged in the same person's name.
+ * Covers are stored in the table of secret URLs (registry/access/secret_urls.h), whose entries
+ * expire automatically.
  */
 #ifndef QUORATE_ALERTS_CAUSES_H
 #define QUORATE_ALERTS_CAUSES_H

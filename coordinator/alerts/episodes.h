@@ -3,19 +3,26 @@
  * Keeps an incident open from one alert to the next. The sources call the manual's incident an
  * *episode*: it lasts from a page until the failure is over. core/planner/episode.h defines how
  * long the monitor must have worked by then, and core/partial/partial.h when a partial outage is
- * over.  While an alert holds the episode, the planner ends it (plan.c). When that alert closes:
+ * over.
+ *
+ * While an alert holds the episode, the planner ends it (plan.c). When that alert closes:
  * 1. episodes_detach() tests whether the episode is over. After a single outage it is, and the
- * recovery is sent at once. Otherwise the episode becomes *detached*: it continues without an
- * alert. 2. episodes_defer_closing() withholds the closing from the recipients that were paged.
- * Other recipients get it as usual. 3. If the failure resumes, episodes_continue() moves these
- * recipients to the new alert, with their pager incidents, the escalation and the acknowledgement.
- * The withheld closings are discarded. 4. Otherwise episodes_review() ends the episode once the
- * monitor has worked long enough and no partial outage continues. The closings are then sent, which
- * resolves the pager incidents.  An episode ends early if its alert is withdrawn for a reason other
- * than an outage or an edit, as when the monitor is removed. It also ends if it has paged because
- * the target banned the probes, and a real outage follows.  A detached episode exists only in
- * memory, but its closings are stored as pending messages. After a restart, a failover or a
- * rollback, the next coordinator sends them, so no incident stays open.
+ *    recovery is sent at once. Otherwise the episode becomes *detached*: it continues without an
+ *    alert.
+ * 2. episodes_defer_closing() withholds the closing from the recipients that were paged. Other
+ *    recipients get it as usual.
+ * 3. If the failure resumes, episodes_continue() moves these recipients to the new alert, with
+ *    their pager incidents, the escalation and the acknowledgement. The withheld closings are
+ *    discarded.
+ * 4. Otherwise episodes_review() ends the episode once the monitor has worked long enough and no
+ *    partial outage continues. The closings are then sent, which resolves the pager incidents.
+ *
+ * An episode ends early if its alert is withdrawn for a reason other than an outage or an edit, as
+ * when the monitor is removed. It also ends if it has paged because the target banned the probes,
+ * and a real outage follows.
+ *
+ * A detached episode exists only in memory, but its closings are stored as pending messages. After
+ * a restart, a failover or a rollback, the next coordinator sends them, so no incident stays open.
  */
 #ifndef QUORATE_ALERTS_EPISODES_H
 #define QUORATE_ALERTS_EPISODES_H

@@ -3,9 +3,10 @@
  * Runs the planner (core/planner/planner.h) for one alert: at each event, and when review.c
  * requests it. This file collects the inputs and applies the result. The rules are in the core:
  * core/planner/waking.h says when an alert pages, and core/planner/episode.h when its incident
- * ends. episodes.h handles an incident that outlasts its alert.  A partial outage arrives here as a
- * `failures` alert (verdicts/partial/samples.h). The alert only informs while it is a warning, and
- * pages when core/partial/partial.h has made it critical.
+ * ends. episodes.h handles an incident that outlasts its alert.
+ *
+ * A partial outage arrives here as a `failures` alert (verdicts/partial/samples.h). The alert only
+ * informs while it is a warning, and pages when core/partial/partial.h has made it critical.
  */
 #ifndef QUORATE_ALERTS_PLAN_H
 #define QUORATE_ALERTS_PLAN_H

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
  * Invitations: a link that creates an API key and logs a browser in, once. Its secret follows the
- * '#' and is used by a POST, so neither a log nor a link preview sees or spends it.  An invitation
- * is a link (registry/access/secret_urls.h) that the inviter's key owns, and ends with that key.
- * Its details are {"id", "inviter", "wall", "until", "key"}, where "key" is the body of a POST
- * /keys.
+ * '#' and is used by a POST, so neither a log nor a link preview sees or spends it.
+ *
+ * An invitation is a link (registry/access/secret_urls.h) that the inviter's key owns, and ends
+ * with that key. Its details are {"id", "inviter", "wall", "until", "key"}, where "key" is the body
+ * of a POST /keys.
  */
 #include "coordinator/api/people.h"
 

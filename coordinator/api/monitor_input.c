@@ -86,7 +86,7 @@ static void refuse_redacted(const json_t *in, const char *path, struct problems 
 	}
 }
 
-/* Whose a monitor is that does not say it itself; NULL: that does not follow from anything. */
+/* Returns the organization of a monitor that names none, or NULL if it is ambiguous. */
 static const char *owner_of(const char *scope, const struct monitor *stored)
 {
 	if (stored)

@@ -63,14 +63,14 @@ void door_warn_of_change(const struct coordinator_conf *conf)
 		wants_public(conf) == state_has(conf, PUBLIC_MARK))
 		return;
 	if (wants_public(conf))
-		log_warning("door.certificate_changes to=public detail=\"heartbeat scripts from "
-			    "version 0.2 and curl commands with a pin will fail\" "
-			    "hint=\"generate the scripts again\"");
-	else
 		log_warning(
-			"door.certificate_changes to=self-signed detail=\"heartbeat scripts from "
-			"version 0.2, curl commands and logins will fail if they have no pin\" "
-			"hint=\"generate the scripts again, and log in with --pin\"");
+			"door.certificate_changes to=public detail=\"curl commands and heartbeat "
+			"scripts that rely on a pin will fail\" "
+			"hint=\"generate the scripts again\"");
+	else
+		log_warning("door.certificate_changes to=self-signed detail=\"heartbeat scripts, "
+			    "curl commands and logins will fail if they have no pin\" "
+			    "hint=\"generate the scripts again, and log in with --pin\"");
 }
 
 /* A failure only repeats the warning. */

@@ -1,9 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
  * Finds the call that a provider's callback is about, and determines which keys the call offers.
- * Few calls are in progress at a time, so the search is linear.  While a call lasts, a link
- * (registry/access/secret_urls.h) with its secret stores what it is about:  id        of the link
- * channel   that has placed it alerts    their cases memo      for the channel type's resume()
+ * Few calls are in progress at a time, so the search is linear.
+ *
+ * While a call lasts, a link (registry/access/secret_urls.h) with its secret stores what it is
+ * about:
+ *
+ *   id        of the link
+ *   channel   that has placed it
+ *   alerts    their cases
+ *   memo      for the channel type's resume()
+ *
  * After a restart or a failover, the call is resumed from this. It then belongs to no attempt of
  * the outbox.
  */

@@ -2,9 +2,10 @@
 /*
  * Counts how much of their error budgets the service level objectives have spent, and raises an
  * alert when it goes too fast. core/availability/objective.h has the arithmetic. The figures are
- * those of `quorate report availability`.  The ledger of each monitor that an objective covers is
- * read once. After that the verdicts tell what is added to it, so that counting needs no disk, and
- * costs the same while everything changes.
+ * those of `quorate report availability`.
+ *
+ * The ledger of each monitor that an objective covers is read once. After that the verdicts tell
+ * what is added to it, so that counting needs no disk, and costs the same while everything changes.
  */
 #ifndef QUORATE_OBJECTIVES_H
 #define QUORATE_OBJECTIVES_H

@@ -126,8 +126,7 @@ static void handle_session_link(struct api_request *r)
 
 /* ---- sessions */
 
-/* LOG_OUT is taken: where the browser goes to log out of single sign-on; NULL: this is another
- * session. */
+/* Takes ownership of LOG_OUT, the provider's logout URL. It is NULL without single sign-on. */
 static json_t *session_json(const struct api_key *key, int64_t until_wall_ms, json_t *log_out)
 {
 	json_t *organizations = json_null();

@@ -2,8 +2,10 @@
 /*
  * The rows by which several coordinators share a database: the table run has a row for each running
  * one, and the table slot has the owner of each slot. core/failover/lease.h has the rules. All
- * calls block, for 2 s at most, and have to come from one thread.  A beat never waits for a disk:
- * its session commits asynchronously, and no other transaction locks the rows of the table run.
+ * calls block, for 2 s at most, and have to come from one thread.
+ *
+ * A beat never waits for a disk: its session commits asynchronously, and no other transaction locks
+ * the rows of the table run.
  */
 #ifndef QUORATE_STORE_POSTGRES_RUNS_H
 #define QUORATE_STORE_POSTGRES_RUNS_H

@@ -2,9 +2,10 @@
 /*
  * Raises an alert before a threshold is reached, for monitors with alert.forecast.
  * core/thresholds/forecast.c decides. Response times come from the history of the last weeks,
- * everything else from the newest results.  A *round* evaluates these monitors one after the other.
- * The pause between rounds is ROUND_MS, or longer if needed to keep forecasts within 1 % of a
- * processor.
+ * everything else from the newest results.
+ *
+ * A *round* evaluates these monitors one after the other. The pause between rounds is ROUND_MS, or
+ * longer if needed to keep forecasts within 1 % of a processor.
  */
 #include "coordinator/verdicts/thresholds/forecasts.h"
 
