@@ -7,7 +7,6 @@
 #ifndef QUORATE_PROBE_CLOCK_JUMP_H
 #define QUORATE_PROBE_CLOCK_JUMP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CLOCK_JUMP_TICK_MS 500  /* the interval of clock_jump_detect() while checks run */

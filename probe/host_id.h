@@ -8,8 +8,6 @@
 #ifndef QUORATE_HOST_ID_H
 #define QUORATE_HOST_ID_H
 
-#include <stdbool.h>
-
 #define HOST_ID_SIZE 33
 
 /* Writes the salted hash of BOOT_ID, with or without its hyphens. Returns false if that is not 32

@@ -21,7 +21,6 @@
 #include "proto/options/private_args.h"
 
 #include <getopt.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

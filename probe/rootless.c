@@ -3,7 +3,6 @@
 
 #include "proto/base/log.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>

@@ -8,8 +8,6 @@
 #ifndef QUORATE_PROBE_ROOTLESS_H
 #define QUORATE_PROBE_ROOTLESS_H
 
-#include <stdbool.h>
-
 bool rootless_detect(void);
 /* Logs a warning if this process runs in such a container. */
 void rootless_warn(void);

@@ -14,7 +14,7 @@
 #define TEXT_MAX_BYTES (1 << 20)
 #define USUAL_BYTES    4000 /* the typical size of a document */
 
-_Static_assert(sizeof(enum alert_kind) == sizeof(int), "FIELD_ENUM is an int");
+static_assert(sizeof(enum alert_kind) == sizeof(int), "FIELD_ENUM is an int");
 
 // clang-format off
 #define ROW(key, member, ...) {.name = key, .offset = offsetof(struct OF, member), __VA_ARGS__}

@@ -4,7 +4,6 @@
 #ifndef QUORATE_PROTO_CHALLENGE_H
 #define QUORATE_PROTO_CHALLENGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

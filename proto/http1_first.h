@@ -11,7 +11,6 @@
 #define QUORATE_PROTO_HTTP1_FIRST_H
 
 #include <curl/curl.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The most recent origins without ALPN; zeroed at first. */

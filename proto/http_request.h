@@ -7,7 +7,6 @@
 #include "proto/base/mem.h"
 
 #include <curl/curl.h>
-#include <stdbool.h>
 
 #define CURL_SET(easy, option, value)                                                              \
 	ensure(curl_easy_setopt((easy), CURLOPT_##option, (value)) == CURLE_OK)

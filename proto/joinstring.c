@@ -14,7 +14,6 @@
 #include "quorate/limits.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -7,7 +7,6 @@
 
 #include <openssl/ec.h>
 #include <openssl/err.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

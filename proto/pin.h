@@ -7,8 +7,6 @@
 #ifndef QUORATE_PROTO_PIN_H
 #define QUORATE_PROTO_PIN_H
 
-#include <stdbool.h>
-
 #define PIN_PREFIX "sha256//"
 #define PIN_SIZE   53 /* the prefix, 44 characters of base64, NUL */
 

@@ -15,7 +15,6 @@
 #include "proto/base/url.h"
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <netinet/in.h>
 #include <sys/socket.h>

@@ -5,7 +5,6 @@
 #define QUORATE_SEAT_NOUN_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* VOTES are those of an alert or an explanation. Without any, the seats count as regions. */
 bool seats_are_regions(const json_t *votes);

@@ -17,7 +17,6 @@
 #include <jansson.h>
 #include <stdarg.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

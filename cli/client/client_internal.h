@@ -11,7 +11,6 @@
 #include "proto/pin.h"
 #include "proto/tls_owner.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #define CLIENT_KEY_FILE "/var/lib/quorate-coordinator/admin.key"

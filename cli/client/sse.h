@@ -7,7 +7,6 @@
 #include "proto/base/buf.h"
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SSE_EVENT_MAX_BYTES (1u << 20)

@@ -13,7 +13,6 @@
 #include "quorate/attr.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/types.h>
 

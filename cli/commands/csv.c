@@ -2,7 +2,6 @@
 #include "cli/commands/csv.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 #include <strings.h>
 

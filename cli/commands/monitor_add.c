@@ -123,7 +123,7 @@ static bool exceeds_quota(struct cli *cli, json_t *monitors)
 	size_t i;
 
 	if (client)
-		(void)!client_request(client, "POST", "/api/v1/apply", body, &response);
+		(void)client_request(client, "POST", "/api/v1/apply", body, &response);
 	json_array_foreach (value_at(response, "errors"), i, error)
 		if (!exceeds && text_same(value_text(error, "code", NULL), "quota")) {
 			exceeds = true;

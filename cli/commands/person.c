@@ -31,8 +31,7 @@ static void add_person(struct table *t, const json_t *person)
 	buf_init(&names, CHANNELS_MAX_BYTES);
 	json_array_foreach (value_at(person, "channels"), i, channel)
 		if (json_is_string(channel))
-			(void)!buf_printf(
-				&names, "%s%s", i ? ", " : "", json_string_value(channel));
+			(void)buf_printf(&names, "%s%s", i ? ", " : "", json_string_value(channel));
 	table_add(t, names.size_bytes ? buf_text(&names) : NULL);
 	buf_clear(&names);
 }

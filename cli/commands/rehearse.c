@@ -98,7 +98,7 @@ static bool decode_policy(struct rehearsal *re, const json_t *monitor, struct mo
 		check_members(policy, &problems);
 	whole = merged(monitor, problems.total > 0 ? NULL : policy);
 	if (problems.total == 0)
-		(void)!monitor_decode(whole, 0, "", out, &problems);
+		(void)monitor_decode(whole, 0, "", out, &problems);
 	json_decref(whole);
 	if (problems.total == 0)
 		return true;

@@ -6,7 +6,6 @@
 #include "quorate/attr.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

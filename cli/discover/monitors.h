@@ -6,7 +6,6 @@
 #include "cli/discover/conf.h"
 #include "cli/discover/targets.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct made_monitor {

@@ -10,7 +10,6 @@
 #ifndef QUORATE_DISCOVER_PLAN_H
 #define QUORATE_DISCOVER_PLAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -238,7 +238,7 @@ static void check_monitor(const json_t *template, const struct discovered_target
 
 	if (!json_object_get(monitor, "name"))
 		json_object_set_new(monitor, "name", json_string(sample->address));
-	(void)!monitor_decode(monitor, SCHEMA_STRICT, path, &m, &found);
+	(void)monitor_decode(monitor, SCHEMA_STRICT, path, &m, &found);
 	monitor_clear(&m);
 	for (size_t i = 0; i < found.n; i++) {
 		const char *inner = found.item[i].path + strlen(path);

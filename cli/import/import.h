@@ -12,7 +12,6 @@
 #include "quorate/attr.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 /* The size limit of a JSON file. A YAML file has the limits of proto/schema/yaml.h. */

@@ -81,7 +81,7 @@ static const char *add_parent(
 {
 	static const char too_many[] = "a monitor has at most 16 parents and 32 ancestors";
 
-	_Static_assert(PARENTS_MAX == 16 && ANCESTORS_MAX == 32, "the message has the limits");
+	static_assert(PARENTS_MAX == 16 && ANCESTORS_MAX == 32, "the message has the limits");
 	if (depth == ANCESTORS_MAX || json_array_size(parents) == PARENTS_MAX)
 		return too_many;
 	visit_monitor(f, parent, depth + 1);

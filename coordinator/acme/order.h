@@ -14,7 +14,6 @@
 
 #include <jansson.h>
 #include <openssl/types.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define ACME_RESPONSE_MAX_BYTES 65536

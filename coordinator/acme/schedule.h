@@ -8,8 +8,6 @@
 
 #include "quorate/duration.h"
 
-#include <stdbool.h>
-
 #define ACME_BACKOFF_MAX_FAILURES 9 /* from here on, the delay does not grow */
 
 struct acme_window { /* both 0: the CA has suggested none */

@@ -137,7 +137,7 @@ static void acknowledge(struct acknowledgement *job, struct open_alert *alert, c
 	size_t before = count_unacknowledged(job, &subject);
 	bool is_open = alert_state_for(&alert->doc, job->request.by_customer) == ALERT_OPEN;
 
-	(void)!alerts_apply_action(job->alerts, name, &act, NULL, why, NULL, NULL);
+	(void)alerts_apply_action(job->alerts, name, &act, NULL, why, NULL, NULL);
 	/* Acknowledging a partial outage also acknowledges the alert of the total outage. */
 	size_t after = count_unacknowledged(job, &subject);
 	job->n += before > after ? before - after : is_open;

@@ -23,7 +23,7 @@ struct episode_key {
 	enum alert_kind series;
 	struct id monitor;
 };
-_Static_assert(sizeof(struct episode_key) == sizeof(enum alert_kind) + sizeof(struct id),
+static_assert(sizeof(struct episode_key) == sizeof(enum alert_kind) + sizeof(struct id),
 	"a key has no padding");
 
 /* An episode whose alert has closed, and that no other alert has continued yet. */

@@ -14,7 +14,7 @@
 /* ---- in memory */
 
 #define KEY_BYTES offsetof(struct open_alert, opening_event)
-_Static_assert(KEY_BYTES == sizeof(enum alert_kind) + sizeof(struct id), "a key has no padding");
+static_assert(KEY_BYTES == sizeof(enum alert_kind) + sizeof(struct id), "a key has no padding");
 
 struct open_alert *alert_find(
 	struct open_alert *table, enum alert_kind kind, const struct id *subject)

@@ -153,7 +153,7 @@ static void handle_act(struct api_request *r)
 	struct note note = {0};
 
 	if (r->body)
-		(void)!schema_decode(&alert_note_schema, SCHEMA_STRICT, r->body, &note, &problems);
+		(void)schema_decode(&alert_note_schema, SCHEMA_STRICT, r->body, &note, &problems);
 	if (verb == VERB_COMMENT && !note.comment && problems.total == 0)
 		problems_add(&problems, "comment", "required option is missing");
 	json_t *open = alerts_find_current(r->coordinator->alerts, r->params[0], true);

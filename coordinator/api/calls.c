@@ -110,7 +110,7 @@ static void request_action(struct call *call)
 	char why[ALERT_WHY_SIZE];
 
 	if (alert)
-		(void)!alerts_apply_action(
+		(void)alerts_apply_action(
 			call->r->coordinator->alerts, alert, &act, NULL, why, NULL, NULL);
 	respond_when_stored(call);
 }

@@ -76,7 +76,7 @@ static struct id id_at(const json_t *invitation, const char *member)
 {
 	struct id id = {{0}};
 
-	(void)!id_parse(value_text(invitation, member, ""), &id);
+	(void)id_parse(value_text(invitation, member, ""), &id);
 	return id;
 }
 
@@ -229,7 +229,7 @@ static json_t *check_key(struct registry *registry, const struct api_key *invite
 	json_t *in = key_request_within(inviter, key, &inherits_expiry, p);
 
 	if (p->total == 0)
-		(void)!registry_put(registry, &(struct actor){.scope = inviter->scope},
+		(void)registry_put(registry, &(struct actor){.scope = inviter->scope},
 			&(struct put){.type = &key_type, .in = in, .name = WHAT, .dry_run = true},
 			p, NULL, NULL);
 	return in;

@@ -207,7 +207,7 @@ static void handle_key_role(struct api_request *r)
 		struct api_key *changed = object_copy(&key_type, key);
 
 		changed->role = in.role;
-		(void)!registry_replace(r->coordinator->registry, &key_type, changed, &problems,
+		(void)registry_replace(r->coordinator->registry, &key_type, changed, &problems,
 			object_stored_cb, r);
 	}
 	if (problems.total)

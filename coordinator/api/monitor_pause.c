@@ -93,7 +93,7 @@ static void handle_monitor_pause(struct api_request *r)
 	if (!found)
 		return;
 	if (r->body)
-		(void)!schema_decode(&pause_request_schema, SCHEMA_STRICT, r->body, &q, &problems);
+		(void)schema_decode(&pause_request_schema, SCHEMA_STRICT, r->body, &q, &problems);
 	if (problems.total == 0)
 		check_end(&q, &problems);
 	if (problems.total == 0)

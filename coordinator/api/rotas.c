@@ -196,7 +196,7 @@ static void add_exception(
 	json_array_append_new(list,
 		json_pack("{s:s, s:o, s:o, s:o}", "who", t->who, "from", json_time(from_wall_ms),
 			"to", json_time(to_wall_ms), "id", json_id(&id)));
-	(void)!registry_set_receivers_as(r->coordinator->registry, caller_scope(r),
+	(void)registry_set_receivers_as(r->coordinator->registry, caller_scope(r),
 		f->receivers->organization, document, false, p, taken_over_cb, r);
 	json_decref(document);
 }

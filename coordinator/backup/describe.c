@@ -24,7 +24,7 @@ static const char *const object_names[] = {"regions", "probes", "monitors", "API
 	"mutes", "shared graphs", "subscribers", "status pages with subscribers", "enrolment keys",
 	"screenshots", "accepted values", "budgets of emails to subscribers",
 	"records of proven seats", "outage clocks", "removed pagers"};
-_Static_assert(ARRAY_LEN(object_names) == STORE_KIND_COUNT, "each kind has a name");
+static_assert(ARRAY_LEN(object_names) == STORE_KIND_COUNT, "each kind has a name");
 
 static bool has_bytes(const char *folder, const char *name)
 {

@@ -13,7 +13,6 @@
 
 #include "quorate/list.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define RECURRENCE_FOR_MAX_MS (INT64_C(31) * 86400000)

@@ -9,7 +9,6 @@
 #ifndef QUORATE_CALENDAR_ZONE_H
 #define QUORATE_CALENDAR_ZONE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct zone;

@@ -10,7 +10,6 @@
 
 #include "quorate/verdict.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct alert_slot {

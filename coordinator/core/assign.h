@@ -14,7 +14,6 @@
 
 #include "quorate/limits.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef QUORATE_CORE_BUDGET_H
 #define QUORATE_CORE_BUDGET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

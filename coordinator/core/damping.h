@@ -18,7 +18,6 @@
 
 #include "quorate/verdict.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

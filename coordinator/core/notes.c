@@ -14,7 +14,7 @@
  * faults instead of changing other monitors.
  */
 static const int64_t empty[NOTES_SIZE((size_t)VOTERS_MAX * ROUNDS_MAX) / sizeof(int64_t)] = {0};
-_Static_assert(sizeof(empty) >= sizeof(struct rare_notes), "it stands for both kinds of notes");
+static_assert(sizeof(empty) >= sizeof(struct rare_notes), "it stands for both kinds of notes");
 
 static struct watch_notes *notes_of(const struct watch *w)
 {

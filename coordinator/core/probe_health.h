@@ -23,7 +23,6 @@
 
 #include "coordinator/core/alert.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Three times HEARTBEAT_MS, so that one late report raises no alert. */

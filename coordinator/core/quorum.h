@@ -23,7 +23,6 @@
 #include "quorate/reason.h"
 #include "quorate/verdict.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Whether the status of a response rejects the probe, whatever the state of the target: 403, 429. */
@@ -46,7 +45,7 @@ struct vote {
 	int64_t revision; /* revision of the monitor that was checked */
 };
 
-_Static_assert(REASON_COUNT <= UINT8_MAX, "a vote has one byte for its reason");
+static_assert(REASON_COUNT <= UINT8_MAX, "a vote has one byte for its reason");
 
 static inline bool vote_is_throttled(const struct vote *vote)
 {

@@ -60,7 +60,7 @@ void rule_of(const struct monitor *m, int n_seats, struct watch_rule *rule)
 			m->expect->failures.warning, m->expect->failures.critical};
 	/* The policy was accepted for the number of seats that it asks for. If the registered
 	 * domains give fewer, q and u are limited to them. */
-	(void)!quorum_resolve(&m->quorum, n_seats > 0 ? n_seats : 1, &rule->quorum);
+	(void)quorum_resolve(&m->quorum, n_seats > 0 ? n_seats : 1, &rule->quorum);
 	if (!rule->witnessed)
 		rule->proof = proof_rule_of(&m->quorum, rule->quorum.seats);
 }

@@ -24,7 +24,7 @@ struct evaluation {
 	/* The action of this evaluation for each kind of alert; NULL: there is none. */
 	struct watch_action *reported[ALERT_VOTED_COUNT];
 };
-_Static_assert(VOTERS_MAX <= 64, "a bit for each voter");
+static_assert(VOTERS_MAX <= 64, "a bit for each voter");
 
 /* Whether voter I has a fresh down vote (DOWN false: a fresh up or warning vote). */
 static inline bool evaluation_has_vote(const struct evaluation *s, int i, bool down)

@@ -10,7 +10,6 @@
 
 #include <jansson.h>
 #include <openssl/types.h>
-#include <stdbool.h>
 
 struct coordinator_conf;
 struct door;

@@ -11,7 +11,6 @@
 
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/socket.h>
 

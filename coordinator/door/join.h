@@ -7,7 +7,6 @@
 #include "quorate/list.h"
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define JOIN_VALID_MS     3600000 /* by default */

@@ -4,7 +4,6 @@
 #ifndef QUORATE_DOOR_PEER_REQUEST_H
 #define QUORATE_DOOR_PEER_REQUEST_H
 
-#include <stdbool.h>
 #include <sys/socket.h>
 
 struct coordinator;

@@ -5,7 +5,6 @@
 #include "quorate/attr.h"
 
 #include <arpa/inet.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -8,7 +8,6 @@
 #ifndef QUORATE_DOOR_SNAPSHOT_LINK_H
 #define QUORATE_DOOR_SNAPSHOT_LINK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define SNAPSHOT_LINE_MAX_BYTES ((size_t)1 << 20) /* with its newline */

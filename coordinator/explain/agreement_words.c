@@ -68,11 +68,11 @@ static char *list_values(json_t *groups, const json_t *except)
 		if (one == except || ++n > NAMED_MAX)
 			continue;
 		char *value = agreement_quote(json_object_get(one, "seen"));
-		(void)!buf_printf(
+		(void)buf_printf(
 			&out, "%s%s (%s)", n > 1 ? ", " : "", value, member_text(one, "regions"));
 		free(value);
 	}
-	(void)!buf_printf(&out, "%s", n > NAMED_MAX ? ", …" : "");
+	(void)buf_printf(&out, "%s", n > NAMED_MAX ? ", …" : "");
 	return buf_take(&out);
 }
 

@@ -32,7 +32,7 @@ static bool is(const json_t *object, const char *name, const char *text)
 }
 
 /* Appends to WORDS, and ignores an overflow; names and reasons have their own size limits. */
-#define append_words(words, ...) ((void)!buf_printf((words), __VA_ARGS__))
+#define append_words(words, ...) ((void)buf_printf((words), __VA_ARGS__))
 
 /* The facts with which an alert has opened, or its latest ones. */
 struct evidence {

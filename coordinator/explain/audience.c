@@ -21,7 +21,6 @@
 #include "quorate/reason.h"
 #include "quorate/verdict.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

@@ -4,7 +4,6 @@
 #define QUORATE_EXPLAIN_CHANGE_LISTS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* The changes that one voter has found. All is borrowed. */
 struct regional_changes {

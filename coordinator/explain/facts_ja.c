@@ -10,7 +10,6 @@
 #include "quorate/sentence.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

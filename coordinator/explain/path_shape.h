@@ -4,7 +4,6 @@
 #define QUORATE_EXPLAIN_PATH_SHAPE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /*
  * Whether the hop at PLACE belongs to the probe's own network, like a container's bridge: it is

@@ -6,7 +6,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

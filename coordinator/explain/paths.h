@@ -10,7 +10,6 @@
 #include "quorate/reason.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 extern const char *const path_finding_names[]; /* reached common apart silent unclear */
 

@@ -3,7 +3,6 @@
 #ifndef QUORATE_EXPLAIN_REGION_TROUBLE_H
 #define QUORATE_EXPLAIN_REGION_TROUBLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

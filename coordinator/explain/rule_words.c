@@ -48,7 +48,7 @@ json_t *rule_of_monitor(struct registry *r, const struct monitor *m)
 	 * A policy may ask for more seats than there are now, if there were enough when it was
 	 * accepted. It is then reduced.
 	 */
-	(void)!quorum_resolve(&m->quorum, seats > 0 ? seats : 1, &rule);
+	(void)quorum_resolve(&m->quorum, seats > 0 ? seats : 1, &rule);
 	quorum_reserve(&m->quorum, registry_count_awaited_seats(r, m, seats), &rule);
 	out = rule_json(&rule, m, registry_seat_domain(r, m));
 	if (seats == 0 && !check_traits(m->type)->witnessed)

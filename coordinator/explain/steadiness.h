@@ -9,7 +9,6 @@
 
 #include "quorate/result.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A fact is steady after this many scheduled results, unless it has changed within a day. */

@@ -5,7 +5,6 @@
 
 #include "coordinator/explain/language.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TIME_WORDS_SIZE 96

@@ -82,7 +82,7 @@ static bool note_failure(
 		if (id_is_zero(&page->incident))
 			page->incident = id_new();
 		page->retry_in_ms = DATABASE_PAGE_RETRY_MS;
-		(void)!database_page_write(c->conf.state_dir, page);
+		(void)database_page_write(c->conf.state_dir, page);
 		send_page(c, page, error);
 	}
 	return database_page_write(c->conf.state_dir, page) == 0;

@@ -12,7 +12,6 @@
 #include "quorate/monitor.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 struct database_page {
 	int64_t waited_ms;   /* the part of wake_after that has passed; UNSET: the database works */

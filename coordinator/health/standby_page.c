@@ -41,7 +41,7 @@ struct standby_page {
 static void save_page(struct standby_page *w)
 {
 	w->has_file = true;
-	(void)!database_page_write(w->c->conf.state_dir, &w->page);
+	(void)database_page_write(w->c->conf.state_dir, &w->page);
 }
 
 /* ---- without the database */

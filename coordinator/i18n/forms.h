@@ -9,8 +9,6 @@
 
 #include "proto/base/i18n.h"
 
-#include <stdbool.h>
-
 /* A message that forms do not reword is the API's, in the same language. */
 const struct translation *catalog_forms(bool in_japanese);
 

@@ -18,8 +18,6 @@
 
 #include "quorate/attr.h"
 
-#include <stdbool.h>
-
 struct coordinator;
 struct coordinator_conf;
 

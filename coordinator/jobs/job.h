@@ -21,7 +21,6 @@
 
 #include "coordinator/jobs/schedule.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum job_state { JOB_NEW, JOB_UP, JOB_FAILED, JOB_MISSING, JOB_TOO_LONG };

@@ -11,7 +11,6 @@
 #include "coordinator/registry/names/names.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define LIST_ROWS_MAX 20000 /* that are not empty */
 #define MESSAGE_SIZE  640

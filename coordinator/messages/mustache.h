@@ -11,7 +11,6 @@
 #include "proto/base/buf.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define MUSTACHE_MAX_BYTES 65536 /* of a template, and of its output */
 #define MUSTACHE_DEPTH_MAX 16    /* of nested sections */

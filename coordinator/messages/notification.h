@@ -13,8 +13,6 @@
 #include "proto/base/text.h"
 #include "proto/schema/schema.h"
 
-#include <stdbool.h>
-
 /* Notifications for customers omit probes, people and other customers. */
 enum notification_audience { NOTIFICATION_FOR_OPERATORS, NOTIFICATION_FOR_CUSTOMERS };
 

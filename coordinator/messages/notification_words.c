@@ -49,7 +49,7 @@ static const struct kind_words kinds[] = {
 	[ALERT_CHANGED] = {.lasts = {"has returned a new value", "の値が変更されました"},
 		{"returns its accepted value again", "の値が元に戻りました"}, {"value changed", "値の変更"}, .timeless = "returns a new value"},
 };
-_Static_assert(ARRAY_LEN(kinds) == ALERT_KIND_COUNT, "words for each kind");
+static_assert(ARRAY_LEN(kinds) == ALERT_KIND_COUNT, "words for each kind");
 
 static const struct kind_words blocked = {.lasts = {"has been down (the probes may be blocked)", "が停止しているか、プローブがブロックされている可能性があります"},
 	{"works again", "が復旧しました"}, {"down, or probes blocked", "停止またはプローブのブロック"}};

@@ -8,7 +8,6 @@
 #define QUORATE_NOTIFY_CHANNEL_VIEW_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 struct channel;
 

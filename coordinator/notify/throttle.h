@@ -7,7 +7,6 @@
 #ifndef QUORATE_NOTIFY_THROTTLE_H
 #define QUORATE_NOTIFY_THROTTLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

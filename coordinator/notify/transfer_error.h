@@ -4,7 +4,6 @@
 #define QUORATE_NOTIFY_TRANSFER_ERROR_H
 
 #include <curl/curl.h>
-#include <stdbool.h>
 
 /* OpenSSL's result of verifying the certificate in the last transfer of EASY. */
 long transfer_verify_result(CURL *easy);

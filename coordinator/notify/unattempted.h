@@ -4,7 +4,6 @@
 #ifndef QUORATE_NOTIFY_UNATTEMPTED_H
 #define QUORATE_NOTIFY_UNATTEMPTED_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct notify;

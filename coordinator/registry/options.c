@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(sizeof(struct registered) <= 576,
+static_assert(sizeof(struct registered) <= 576,
 	"each byte is 100 kB with 100,000 monitors; options of checks belong in request or expect");
 
 struct shared_options {

@@ -206,7 +206,7 @@ static void validate(
 	if (type->decode)
 		type->decode(d, p);
 	else
-		(void)!schema_decode(type->schema, SCHEMA_STRICT, d->in, d->object, p);
+		(void)schema_decode(type->schema, SCHEMA_STRICT, d->in, d->object, p);
 	if (p->total)
 		return;
 	if (type->name_per_owner || put->name) /* a name of another organization reveals nothing */
@@ -529,7 +529,7 @@ int registry_put(struct registry *r, const struct actor *actor, const struct put
 	transaction_put(t, &forced, p);
 	if (!put->dry_run)
 		return finish(t, p, done, arg);
-	(void)!transaction_check(t, p);
+	(void)transaction_check(t, p);
 	transaction_free(t);
 	return p->total ? -1 : 0;
 }

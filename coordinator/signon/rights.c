@@ -164,7 +164,7 @@ static enum rights_result refuse_stranger(struct grant *g, struct oidc_error *er
 	/* The person has left the group, so other browsers lose access now, too. If that fails, the
 	 * key still expires. */
 	if (g->old)
-		(void)!registry_remove(
+		(void)registry_remove(
 			g->registry, &key_type, &g->old->id, &g->problems, NULL, NULL);
 	oidc_fail(error, OIDC_NO_ACCESS,
 		"single sign-on identifies you as '%.256s', who has no access; an operator can grant it with 'quorate key add --user'",

@@ -10,7 +10,6 @@
 #include "coordinator/signon/error.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TOKEN_MAX_BYTES 65536

@@ -4,8 +4,6 @@
 #ifndef QUORATE_STORE_RELEASES_H
 #define QUORATE_STORE_RELEASES_H
 
-#include <stdbool.h>
-
 /* What a store demands of a program, or the most that a release can meet. */
 struct store_level {
 	int min_version;    /* see min_version.h */

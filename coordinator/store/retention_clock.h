@@ -29,7 +29,6 @@
 #include "quorate/attr.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define RETENTION_ADOPT_MS    (24 * INT64_C(3600000))

@@ -6,7 +6,6 @@
  */
 #include "coordinator/store/rollup.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

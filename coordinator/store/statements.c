@@ -77,7 +77,7 @@ static const char of_backend[] = "";
 	"UPDATE event SET type = '', organization = '', document = '{}' WHERE " where
 #define SOME_ALERTS "(SELECT id FROM alert WHERE organization = $1 ORDER BY id LIMIT 200)"
 #define PICTURES "object WHERE kind = 29"
-_Static_assert(STORE_PICTURE == 29, "the kind in PICTURES");
+static_assert(STORE_PICTURE == 29, "the kind in PICTURES");
 
 static const struct {
 	const char *sql[OP_STATEMENTS_MAX];

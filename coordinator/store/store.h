@@ -24,7 +24,6 @@
 #include "quorate/id.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct store;

@@ -38,7 +38,7 @@ static const struct phrase {
 #define HEAD_MARK  (N_PHRASES + 1)
 #define HEAD_START "{\"monitor\":\""
 #define HEAD_SIZE  (sizeof(HEAD_START) - 1 + ID_TEXT_SIZE)
-_Static_assert(HEAD_MARK < ' ', "each phrase has a control character");
+static_assert(HEAD_MARK < ' ', "each phrase has a control character");
 
 /* Writes the start of a result: HEAD_SIZE bytes including a NUL. Returns a pointer to the NUL. */
 static char *write_head(char *out, const struct id *monitor)

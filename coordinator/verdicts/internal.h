@@ -408,7 +408,7 @@ struct burst_cost {
 	uint64_t voters; /* bit I: the voter with the index I checks */
 };
 #define BURST_ALL_VOTERS UINT64_MAX
-_Static_assert(VOTERS_MAX <= 64, "each voter has a bit");
+static_assert(VOTERS_MAX <= 64, "each voter has a bit");
 /* Takes the checks from the budgets of the voters of WD and of its target. Returns false, and takes
  * nothing, if a budget does not have them. */
 bool bursts_try_charge(struct watched_monitor *wd, const struct burst_cost *cost);

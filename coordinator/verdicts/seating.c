@@ -170,7 +170,7 @@ void seating_free_watch(struct watched_monitor *wd)
 /* Gives WD a watch for its N new voters, with all that the old one knew. */
 static void replace_watch(struct watched_monitor *wd, const struct monitor *m, int n, int awaited)
 {
-	_Alignas(struct watch) unsigned char memory[WATCH_SIZE(VOTERS_MAX)];
+	alignas(struct watch) unsigned char memory[WATCH_SIZE(VOTERS_MAX)];
 	struct watch *w = (struct watch *)memory;
 	struct watch_rule rule;
 

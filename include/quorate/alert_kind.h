@@ -7,8 +7,6 @@
 #ifndef QUORATE_ALERT_KIND_H
 #define QUORATE_ALERT_KIND_H
 
-#include <stdbool.h>
-
 enum alert_subject { SUBJECT_MONITOR, SUBJECT_PROBE, SUBJECT_OBJECTIVE };
 
 /* How an alert relates to an outage of its monitor. */

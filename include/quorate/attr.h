@@ -5,7 +5,7 @@
 
 #include <stddef.h>
 
-#define MUST_CHECK        __attribute__((warn_unused_result))
+#define MUST_CHECK        [[nodiscard]]
 #define PRINTF_LIKE(f, a) __attribute__((format(printf, f, a)))
 #define NORETURN          __attribute__((noreturn))
 #define UNUSED            __attribute__((unused))

@@ -3,7 +3,6 @@
 #ifndef QUORATE_LIST_H
 #define QUORATE_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

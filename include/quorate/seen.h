@@ -4,7 +4,6 @@
 #ifndef QUORATE_SEEN_H
 #define QUORATE_SEEN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SEEN_TEXT_MAX_BYTES      128

@@ -7,7 +7,6 @@
 #include "quorate/id.h"
 #include "quorate/list.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TRACE_HOPS_MAX    30

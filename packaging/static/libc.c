@@ -67,8 +67,8 @@ int getpwnam_r(
 }
 
 /* glob() calls them by these names, but only for GLOB_TILDE. */
-extern __typeof__(getpwnam_r) __getpwnam_r __attribute__((alias("getpwnam_r")));
-extern __typeof__(getpwuid_r) __getpwuid_r __attribute__((alias("getpwuid_r")));
+extern typeof(getpwnam_r) __getpwnam_r __attribute__((alias("getpwnam_r")));
+extern typeof(getpwuid_r) __getpwuid_r __attribute__((alias("getpwuid_r")));
 
 /* ---- names; getaddrinfo() and getnameinfo() are in resolve.c */
 

@@ -3,7 +3,6 @@
 
 #include <arpa/inet.h>
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
 enum { VERSION = 5, NO_AUTHENTICATION = 0, CONNECT = 1 };

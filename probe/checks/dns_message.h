@@ -11,7 +11,6 @@
 #include "quorate/list.h"
 #include "quorate/monitor.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

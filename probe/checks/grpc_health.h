@@ -11,7 +11,6 @@
 
 #include "quorate/limits.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define GRPC_PREFIX_BYTES  5

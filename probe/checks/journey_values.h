@@ -10,8 +10,6 @@
 #include "quorate/limits.h"
 #include "quorate/list.h"
 
-#include <stdbool.h>
-
 #define JOURNEY_FILLED_MAX_BYTES 262144 /* of a text with its values */
 
 struct journey_value {

@@ -3,7 +3,6 @@
 #ifndef QUORATE_PROBE_NTP_MESSAGE_H
 #define QUORATE_PROBE_NTP_MESSAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

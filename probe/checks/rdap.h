@@ -10,7 +10,6 @@
 #include "quorate/limits.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Writes the query URL for DOMAIN to URL. DIRECTORY is the list of all servers; one with https

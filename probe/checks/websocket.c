@@ -122,7 +122,7 @@ static void write_frame(
 {
 	uint32_t mask = (uint32_t)rand_below(UINT32_MAX);
 	/* A server that sends pings, and reads no pongs, gets no more of them. */
-	(void)!websocket_write(&s->out, opcode, data, n, mask);
+	(void)websocket_write(&s->out, opcode, data, n, mask);
 }
 
 static void send_close_frame(struct websocket_state *s)

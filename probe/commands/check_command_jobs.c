@@ -37,7 +37,7 @@ static int read_conf(struct check_command *o)
 		return fail_after_file_errors(o, path ? path : CONF_PATH);
 	/* Adds the coordinator's addresses if the probe has joined and this user may read them. A
 	 * failure does not matter. */
-	(void)!join_state_complete(&o->conf, ignored);
+	(void)join_state_complete(&o->conf, ignored);
 	bounds_policy(&o->conf, &o->policy);
 	for (int i = 0; (cidr = args_nth(&o->args, "allow", i)); i++)
 		if (policy_allow(&o->policy, cidr, &why) == -1)

@@ -7,7 +7,6 @@
 #ifndef QUORATE_PROBE_DOCTOR_H
 #define QUORATE_PROBE_DOCTOR_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #define DOCTOR_MS 28000

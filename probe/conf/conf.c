@@ -17,7 +17,6 @@
 #include "proto/proxy/proxy.h"
 #include "quorate/limits.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #define EXTENDED_BODY_MAX_BYTES (INT64_C(16) << 20)
@@ -96,7 +95,7 @@ static int check_types(const void *value, const char **why)
 struct link_addresses {
 	char *report, *orders;
 };
-_Static_assert(
+static_assert(
 	offsetof(struct probe_conf, orders_address) - offsetof(struct probe_conf, report_address) ==
 		offsetof(struct link_addresses, orders) - offsetof(struct link_addresses, report),
 	"report_address and orders_address must be neighbours");

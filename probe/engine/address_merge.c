@@ -15,7 +15,7 @@
 #define NAMED_MAX      3   /* failed parts that the sentence names */
 #define CAUSE_MAX_SIZE 120 /* of the quoted detail, so that the counts fit into the sentence */
 
-_Static_assert(HOST_LIST_MAX <= ADDRESSES_MAX, "a group holds all hosts");
+static_assert(HOST_LIST_MAX <= ADDRESSES_MAX, "a group holds all hosts");
 
 /* The parts that have one outcome. A part is an address or a host. */
 struct group {

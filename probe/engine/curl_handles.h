@@ -11,7 +11,6 @@
 #define QUORATE_PROBE_CURL_HANDLES_H
 
 #include <curl/curl.h>
-#include <stdbool.h>
 
 /* The argument of all libcurl callbacks of a handle, which is set once. So the next
  * transfer only has to change its `owner`. */

@@ -4,7 +4,6 @@
 #ifndef QUORATE_PROBE_DIFFERENCE_H
 #define QUORATE_PROBE_DIFFERENCE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define DIFFERENCE_SIZE 160

@@ -8,7 +8,6 @@
 
 #include "quorate/monitor.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

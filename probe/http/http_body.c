@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-_Static_assert(CHARSET_HEAD_BYTES >= BODY_EXCERPT_MAX_BYTES, "the excerpt is taken from the head");
+static_assert(CHARSET_HEAD_BYTES >= BODY_EXCERPT_MAX_BYTES, "the excerpt is taken from the head");
 
 static bool has_strings(const struct expect *e)
 {

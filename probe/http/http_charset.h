@@ -12,8 +12,6 @@
 #include "proto/base/buf.h"
 #include "proto/base/charset.h"
 
-#include <stdbool.h>
-
 #define CHARSET_HEAD_BYTES 1024  /* a page should declare its set within so many bytes */
 #define CHARSET_LATE_BYTES 65536 /* browsers also accept a later declaration */
 

@@ -5,7 +5,6 @@
 #define QUORATE_PROBE_HTTP_COOKIES_H
 
 #include <curl/curl.h>
-#include <stdbool.h>
 
 /* A line of CURLINFO_COOKIELIST has these fields, with tabs between them. */
 enum cookie_field {

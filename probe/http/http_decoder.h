@@ -8,7 +8,6 @@
 #ifndef QUORATE_PROBE_HTTP_DECODER_H
 #define QUORATE_PROBE_HTTP_DECODER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum http_decoder_state {

@@ -7,7 +7,6 @@
 #ifndef QUORATE_PROBE_HTTP_HSTS_H
 #define QUORATE_PROBE_HTTP_HSTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -17,7 +17,7 @@
 /* A converted piece, and what the piece before has left. */
 #define BUFFER_BYTES (2 * CHARSET_GROWTH * (size_t)PIECE_BYTES)
 
-_Static_assert(2 * PATTERNS_MAX <= 32, "a bit per string");
+static_assert(2 * PATTERNS_MAX <= 32, "a bit per string");
 
 /* The body as UTF-8, in one of its two forms. */
 struct text {

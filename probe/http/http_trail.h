@@ -10,7 +10,6 @@
 #include "quorate/limits.h"
 
 #include <curl/curl.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct http_step {

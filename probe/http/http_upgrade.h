@@ -8,7 +8,6 @@
 #ifndef QUORATE_PROBE_HTTP_UPGRADE_H
 #define QUORATE_PROBE_HTTP_UPGRADE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* ARG is the request's talk_arg. */

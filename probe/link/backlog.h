@@ -17,8 +17,6 @@
 #include "probe/link/spool.h"
 #include "quorate/result.h"
 
-#include <stdbool.h>
-
 /* Results up to this age can still be votes. The coordinator's limit is min(interval / 2, 10 s). */
 #define BACKLOG_LATE_MS 10000
 

@@ -223,7 +223,7 @@ static CURLcode on_ssl_ctx(CURL *easy UNUSED, void *ssl_ctx, void *arg)
 	static const unsigned char alpn[] = "\x09" PREFACE_ALPN;
 	SSL_CTX *ctx = ssl_ctx;
 	struct dial *d = arg;
-	_Static_assert(sizeof PREFACE_ALPN - 1 == 9, "the length byte of alpn");
+	static_assert(sizeof PREFACE_ALPN - 1 == 9, "the length byte of alpn");
 	if (SSL_CTX_set_alpn_protos(ctx, alpn, sizeof alpn - 1) != 0)
 		return CURLE_SSL_CONNECT_ERROR;
 	/* Data that waits to be sent may move in its buffer and grow. */

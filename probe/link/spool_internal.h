@@ -9,7 +9,6 @@
 
 #include "probe/link/spool.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -17,7 +17,6 @@
 #include "proto/base/buf.h"
 #include "quorate/limits.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SPOOL_HEADER_MAX          (NAME_MAX_BYTES + 24)

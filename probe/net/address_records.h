@@ -13,7 +13,6 @@
 #include "quorate/attr.h"
 
 #include <arpa/nameser.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 struct address_records {

@@ -8,7 +8,6 @@
 
 #include "proto/base/buf.h"
 
-#include <stdbool.h>
 #include <sys/stat.h>
 
 /* Zeroed before its use. */

@@ -9,7 +9,6 @@
 #include "probe/net/addresses.h"
 
 #include <net/if.h>
-#include <stdbool.h>
 
 #define NAME_SERVERS_MAX 16
 #define NAME_SERVER_PORT 53

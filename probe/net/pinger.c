@@ -60,7 +60,7 @@ static bool slots_grow(struct ping_slots *slots)
 	if (k == BLOCKS_MAX)
 		return false;
 	slots->block[k] =
-		aligned_alloc(_Alignof(struct ping_slot), BLOCK_SLOTS * sizeof(struct ping_slot));
+		aligned_alloc(alignof(struct ping_slot), BLOCK_SLOTS * sizeof(struct ping_slot));
 	ensure(slots->block[k] != NULL);
 	memset(slots->block[k], 0, BLOCK_SLOTS * sizeof(struct ping_slot));
 	for (uint32_t i = 0; i < BLOCK_SLOTS; i++) {
@@ -143,7 +143,7 @@ struct head {
 	uint16_t checksum, id, sequence;
 	struct ping_cookie cookie;
 };
-_Static_assert(sizeof(struct head) == ICMP_HEADER_BYTES + ICMP_COOKIE_SIZE, "no holes");
+static_assert(sizeof(struct head) == ICMP_HEADER_BYTES + ICMP_COOKIE_SIZE, "no holes");
 
 /* The checksum of RFC 1071, for which neither the order of bytes matters nor how many are added at
  * a time. */

@@ -18,7 +18,6 @@
 #include "proto/base/loop.h"
 #include "quorate/reason.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/socket.h>
 

@@ -26,7 +26,7 @@ enum slot_state {
 /* The state of one packet. Slots never move, since the table grows by blocks. A slot fits into one
  * line of the processor's cache, because it is used again only after a thousand others. */
 struct ping_slot {
-	_Alignas(64) struct ping_listener *listener;
+	alignas(64) struct ping_listener *listener;
 	/* Next packet of the same listener; or next free slot, the one that has been free for
 	 * longest first. */
 	struct ping_slot *next;
@@ -96,7 +96,7 @@ struct ping_cookie {
 	uint32_t number, used;
 	uint64_t nonce;
 };
-_Static_assert(sizeof(struct ping_cookie) == ICMP_COOKIE_SIZE, "no holes");
+static_assert(sizeof(struct ping_cookie) == ICMP_COOKIE_SIZE, "no holes");
 struct ping_cookie pinger_cookie(const struct ping_slot *slot);
 /* NULL: there is no such slot. */
 struct ping_slot *pinger_slot(const struct ping_slots *slots, uint32_t number);

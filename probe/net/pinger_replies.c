@@ -31,7 +31,7 @@
  * come by the hundred thousand. */
 struct in_packet {
 	struct iovec iov;
-	_Alignas(struct cmsghdr) char control[STAMP_ROOM];
+	alignas(struct cmsghdr) char control[STAMP_ROOM];
 	union net_address from;
 	unsigned char data[READ_BYTES];
 };

@@ -11,7 +11,6 @@
 
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <sys/socket.h>
 
 #define UNIT_FILTER_VARIABLE "QUORATE_EGRESS"

@@ -6,8 +6,6 @@
 #include "probe/programs/sandbox.h"
 #include "probe/programs/order.h"
 
-#include <stdbool.h>
-
 /* The argument with which the probe starts itself as the helper: quorate-probe HELPER_WORD PATH …,
  * with its socket as descriptor 3. */
 #define HELPER_WORD   "run-programs-for-the-probe"

@@ -13,7 +13,6 @@
 #include "proto/base/utf8.h"
 
 #include <math.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

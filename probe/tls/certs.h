@@ -19,7 +19,6 @@
 #include "quorate/result.h"
 
 #include <openssl/ssl.h>
-#include <stdbool.h>
 
 struct certs;
 

@@ -8,7 +8,6 @@
 #define QUORATE_PROBE_CRL_H
 
 #include <openssl/x509.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Parsing blocks the loop, and needs several times the list's size in memory. */

@@ -11,8 +11,6 @@
 #ifndef QUORATE_PROBE_OPENSSL_TRIM_H
 #define QUORATE_PROBE_OPENSSL_TRIM_H
 
-#include <stdbool.h>
-
 /*
  * Makes that context this thread's default for every OpenSSL call that names no library context,
  * libcurl's connections included, until the process ends; the second call does nothing. Returns

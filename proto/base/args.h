@@ -6,7 +6,6 @@
 
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

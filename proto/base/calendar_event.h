@@ -9,7 +9,6 @@
 
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CALENDAR_EVENT_ZONE_SIZE 65

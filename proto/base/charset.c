@@ -6,7 +6,6 @@
 #include <ctype.h>
 #include <errno.h>
 #include <iconv.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 
@@ -50,7 +49,7 @@ const struct charset charsets[] = {
 };
 // clang-format on
 
-_Static_assert(ARRAY_LEN(charsets) == CHARSET_COUNT, "CHARSET_COUNT is the size of the table");
+static_assert(ARRAY_LEN(charsets) == CHARSET_COUNT, "CHARSET_COUNT is the size of the table");
 
 const struct charset charset_utf8 = {.name = "UTF-8"};
 

@@ -5,7 +5,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/utc.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>

@@ -9,7 +9,6 @@
 #define QUORATE_BASE_CREDENTIAL_FILE_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <sys/stat.h>
 
 struct credential_file {

@@ -9,7 +9,6 @@
 
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A bit for each value: minutes 0 … 59, hours 0 … 23, days 1 … 31, months 1 … 12, weekdays 0

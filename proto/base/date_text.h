@@ -6,7 +6,6 @@
 #ifndef QUORATE_BASE_DATE_TEXT_H
 #define QUORATE_BASE_DATE_TEXT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The names that are valid between {{ and }}, for messages. */

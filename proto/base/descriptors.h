@@ -6,8 +6,6 @@
 #ifndef QUORATE_BASE_DESCRIPTORS_H
 #define QUORATE_BASE_DESCRIPTORS_H
 
-#include <stdbool.h>
-
 /* The value is the number of reserves that such a connection must leave free. */
 enum descriptor_use {
 	DESCRIPTOR_FOR_CLIENT = 1,  /* a probe, or a client of the API */

@@ -2,7 +2,6 @@
 #include "proto/base/dump.h"
 
 #include <float.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

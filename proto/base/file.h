@@ -6,7 +6,6 @@
 
 #include "proto/base/buf.h"
 
-#include <stdbool.h>
 #include <sys/stat.h>
 #include <sys/types.h>
 

@@ -8,8 +8,6 @@
 
 #include "proto/base/buf.h"
 
-#include <stdbool.h>
-
 /* Whether a page may write TEXT differently. */
 bool html_references_may_hide(const char *text);
 /* The length of the N bytes at DATA without a reference or character at their end that may be

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-static _Thread_local const struct translation *current;
+static thread_local const struct translation *current;
 
 const struct translation *i18n_use(const struct translation *catalog)
 {

@@ -3,7 +3,6 @@
 #ifndef QUORATE_BASE_IMAGE_H
 #define QUORATE_BASE_IMAGE_H
 
-#include <stdbool.h>
 #include <string.h>
 
 /* The media type of DATA, a static text; NULL: it is no PNG, JPEG, GIF or WebP. */

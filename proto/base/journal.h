@@ -7,7 +7,6 @@
 #ifndef QUORATE_BASE_JOURNAL_H
 #define QUORATE_BASE_JOURNAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* If standard error is a stream of journald ($JOURNAL_STREAM), sends all further log lines by

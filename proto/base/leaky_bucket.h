@@ -3,7 +3,6 @@
 #define QUORATE_BASE_LEAKY_BUCKET_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

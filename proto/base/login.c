@@ -4,7 +4,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #define BETWEEN " \t\r\n\"'<>" /* characters that end an address */

@@ -5,7 +5,6 @@
 #define QUORATE_BASE_MEMBER_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <string.h>
 
 /* The member NAME of OBJECT, borrowed. NULL if it is absent or no string, or if OBJECT is no

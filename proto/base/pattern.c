@@ -15,7 +15,6 @@
 #include "proto/base/utf8.h"
 
 #include <pcre2.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -7,7 +7,6 @@
 #ifndef QUORATE_BASE_PERMISSION_H
 #define QUORATE_BASE_PERMISSION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/stat.h>
 

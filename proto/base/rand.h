@@ -5,7 +5,6 @@
 
 #include "quorate/id.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

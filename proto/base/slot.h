@@ -3,7 +3,6 @@
 #ifndef QUORATE_BASE_SLOT_H
 #define QUORATE_BASE_SLOT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define SLOT_NAME_MAX_BYTES 64

@@ -7,7 +7,6 @@
 
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 enum style { STYLE_PLAIN, STYLE_GOOD, STYLE_WARNING, STYLE_BAD, STYLE_FAINT, STYLE_BOLD };

@@ -9,8 +9,6 @@
 
 #include "proto/base/loop.h"
 
-#include <stdbool.h>
-
 #define TASKS_SLICE_US 20000
 
 struct tasks;

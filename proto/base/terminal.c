@@ -6,7 +6,6 @@
 #include "proto/base/utf8.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>

@@ -11,7 +11,6 @@
 #include <inttypes.h>
 #include <math.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -271,8 +270,8 @@ json_t *value_at(const json_t *document, const char *path)
 
 const char *value_text(const json_t *document, const char *path, const char *otherwise)
 {
-	static _Thread_local char made[8][32];
-	static _Thread_local unsigned next;
+	static thread_local char made[8][32];
+	static thread_local unsigned next;
 	const json_t *v = value_at(document, path);
 	char *text = made[next++ % ARRAY_LEN(made)];
 

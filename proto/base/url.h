@@ -8,7 +8,6 @@
 #ifndef QUORATE_PROTO_BASE_URL_H
 #define QUORATE_PROTO_BASE_URL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define URL_HOST_SIZE 256 /* holds every valid host name and address */

@@ -4,7 +4,6 @@
 #ifndef QUORATE_BASE_UTF8_H
 #define QUORATE_BASE_UTF8_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

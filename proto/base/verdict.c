@@ -24,8 +24,8 @@ const struct alert_traits *alert_traits(enum alert_kind kind)
 	return &traits[kind];
 }
 
-_Static_assert(ALERT_SLOW + THRESHOLD_CERTIFICATE == ALERT_CERTIFICATE &&
-		       ALERT_SLOW + THRESHOLD_LOSS == ALERT_LOSS &&
-		       ALERT_SLOW + THRESHOLD_VALUE == ALERT_VALUE &&
-		       ALERT_SLOW + THRESHOLD_ADDRESSES == ALERT_ADDRESSES,
+static_assert(ALERT_SLOW + THRESHOLD_CERTIFICATE == ALERT_CERTIFICATE &&
+		      ALERT_SLOW + THRESHOLD_LOSS == ALERT_LOSS &&
+		      ALERT_SLOW + THRESHOLD_VALUE == ALERT_VALUE &&
+		      ALERT_SLOW + THRESHOLD_ADDRESSES == ALERT_ADDRESSES,
 	"thresholds map to alert kinds by addition");

@@ -7,8 +7,6 @@
 #ifndef QUORATE_PROTO_GREETING_H
 #define QUORATE_PROTO_GREETING_H
 
-#include <stdbool.h>
-
 #define GREETING_BYTES 8
 #define GREETING_REQ   48 /* NN_REQ, NN_REP */
 #define GREETING_REP   49

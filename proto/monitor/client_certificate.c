@@ -3,7 +3,6 @@
 
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <stdbool.h>
 
 /* Without this callback, OpenSSL would prompt for the passphrase on the terminal. */
 static int no_passphrase(char *out UNUSED, int room UNUSED, int writing UNUSED, void *arg)

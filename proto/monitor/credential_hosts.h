@@ -6,8 +6,6 @@
 
 #include "quorate/list.h"
 
-#include <stdbool.h>
-
 /*
  * Whether credentials that were written for the URL TARGET may be sent to URL. Both are absolute,
  * with hosts in ASCII. They go to TARGET's origin, to its host after an upgrade from port 80 to

@@ -4,7 +4,6 @@
 #ifndef QUORATE_DISCOVERY_PAUSE_H
 #define QUORATE_DISCOVERY_PAUSE_H
 
-#include <stdbool.h>
 #include <string.h>
 
 #define DISCOVERY_PAUSE_PREFIX "its target is not in discover/"

@@ -11,7 +11,6 @@
 #include "quorate/attr.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

@@ -4,7 +4,6 @@
 #define QUORATE_PROTO_FOLLOW_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Whether the page behind a redirect can meet what MONITOR expects. An http monitor that omits
  * expect.follow then follows redirects. */

@@ -6,7 +6,6 @@
 #ifndef QUORATE_PROTO_HOST_NAME_H
 #define QUORATE_PROTO_HOST_NAME_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Whether the N bytes at HOST have letters beyond ASCII. */

@@ -5,7 +5,6 @@
 #include "proto/monitor/monitor.h"
 #include "proto/options/monitor_options.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

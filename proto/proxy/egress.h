@@ -14,7 +14,6 @@
 
 #include "proto/proxy/proxy.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/socket.h>

@@ -4,7 +4,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

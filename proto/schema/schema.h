@@ -21,7 +21,6 @@
 #include "quorate/since.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

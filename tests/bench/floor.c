@@ -21,7 +21,6 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <sys/socket.h>
 
 #define BATCH_MAX 256
@@ -71,7 +70,7 @@ static bool timed;
 static void want_source_and_time(struct msghdr *m, int i)
 {
 	static struct sockaddr_in from[BATCH_MAX];
-	static _Alignas(struct cmsghdr) char stamp[BATCH_MAX][CMSG_SPACE(sizeof(struct timespec))];
+	static alignas(struct cmsghdr) char stamp[BATCH_MAX][CMSG_SPACE(sizeof(struct timespec))];
 	m->msg_name = &from[i];
 	m->msg_namelen = sizeof(from[i]);
 	m->msg_control = stamp[i];

@@ -15,7 +15,6 @@
 #include "coordinator/core/watch.h"
 #include "quorate/monitor.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The largest fleet. */

@@ -88,7 +88,7 @@ struct play {
 	struct second_opinions opinions;
 	uint8_t opinion_stance[PROBES]; /* enum stance, at the last session */
 	struct watch *w;
-	_Alignas(max_align_t) unsigned char room[WATCH_SIZE(VOTERS)];
+	alignas(max_align_t) unsigned char room[WATCH_SIZE(VOTERS)];
 };
 
 int play_network(int monitor);

@@ -7,7 +7,6 @@
 #include "probe/http/http_json.h"
 #include "proto/base/mem.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -19,7 +19,6 @@
 
 #include "coordinator/core/failover/lease.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define PLACES_MAX 12

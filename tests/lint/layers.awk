@@ -129,7 +129,7 @@ BEGIN {
 	door[++n] = "^glib";     at[n] = "^coordinator/(calendar/(recurrence|zone)|registry/names/names)"
 	doors = n
 	# the only headers of the system that pure code needs
-	pure = "^(assert|errno|inttypes|limits|math|stdarg|stdbool|stddef|stdint|string)\\.h$"
+	pure = "^(assert|errno|inttypes|limits|math|stdarg|stdckdint|stddef|stdint|string)\\.h$"
 }
 
 FNR == 1 { layer = layer_of(FILENAME) }

@@ -152,7 +152,7 @@ static int64_t play_trouble(struct play *p, int64_t at_ms)
 
 void seats_play(const struct site *s, struct rng *rng, struct routing *routing)
 {
-	_Alignas(struct watch) unsigned char memory[WATCH_SIZE(SEATS)];
+	alignas(struct watch) unsigned char memory[WATCH_SIZE(SEATS)];
 	struct play p = {.site = s, .routing = routing, .w = (struct watch *)memory};
 	int64_t at_ms = 0, fault_ms;
 

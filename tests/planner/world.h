@@ -11,8 +11,6 @@
 #include "quorate/verdict.h"
 #include "tests/prop/rng.h"
 
-#include <stdbool.h>
-
 /* Targets are numbered: channels, then groups, then rotas. A set of them is a bit mask. */
 enum {
 	CHANNELS = 6,

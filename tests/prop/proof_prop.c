@@ -35,7 +35,7 @@ static void start(struct kit *k, const struct quorum_policy *policy, int n)
 {
 	struct watch_rule rule = kit_rule(n, 1, 1);
 
-	(void)!quorum_resolve(policy, n, &rule.quorum);
+	(void)quorum_resolve(policy, n, &rule.quorum);
 	rule.proof = proof_rule_of(policy, n);
 	kit_init(k, &rule, n);
 }
@@ -81,7 +81,7 @@ static void check_law(const struct kit *k, const struct quorum_policy *policy,
 		counting[n] = (struct ballot){.seat = n, .vote = votes[i]};
 		n++;
 	}
-	(void)!quorum_resolve(policy, n, &rule);
+	(void)quorum_resolve(policy, n, &rule);
 	quorum_count(&rule, &view, counting, n, NULL, &expected);
 	assert_memory_equal(&k->w->rule.quorum, &rule, sizeof(rule));
 	assert_memory_equal(&found, &expected, sizeof(found));

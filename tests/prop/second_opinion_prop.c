@@ -24,7 +24,7 @@
 #define SECOND(i)   ((uint32_t)(100 + (i)))
 
 struct stage {
-	_Alignas(struct watch) unsigned char room[WATCH_SIZE(N_MAX)];
+	alignas(struct watch) unsigned char room[WATCH_SIZE(N_MAX)];
 	struct watch *w;
 	struct second_opinions opinions;
 	int64_t now_ms, next_ms;

@@ -81,7 +81,6 @@
 #include "quorate/reason.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SCN_PROBES_MAX   20

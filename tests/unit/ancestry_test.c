@@ -15,7 +15,7 @@ static int resolved;
 const struct registered *registry_parent(
 	struct registry *r, const struct monitor *m, const char *text)
 {
-	__typeof__(registry_parent) *real = dlsym(RTLD_NEXT, "registry_parent");
+	typeof(registry_parent) *real = dlsym(RTLD_NEXT, "registry_parent");
 
 	resolved++;
 	return real(r, m, text);

@@ -10,7 +10,7 @@ static int n_steps;
 
 bool omissions_step(struct omissions *o, struct coordinator *coordinator, const char *scope)
 {
-	__typeof__(omissions_step) *real = dlsym(RTLD_NEXT, "omissions_step");
+	typeof(omissions_step) *real = dlsym(RTLD_NEXT, "omissions_step");
 
 	n_steps++;
 	return real(o, coordinator, scope);

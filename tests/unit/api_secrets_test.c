@@ -16,7 +16,7 @@ static bool validates;
 int monitor_decode(
 	const json_t *in, unsigned flags, const char *base, struct monitor *out, struct problems *p)
 {
-	__typeof__(monitor_decode) *real = dlsym(RTLD_NEXT, "monitor_decode");
+	typeof(monitor_decode) *real = dlsym(RTLD_NEXT, "monitor_decode");
 
 	decoded_at_once += validates;
 	return real(in, flags, base, out, p);
@@ -25,7 +25,7 @@ int monitor_decode(
 const struct staged *transaction_put(
 	struct transaction *t, const struct put *put, struct problems *p)
 {
-	__typeof__(transaction_put) *real = dlsym(RTLD_NEXT, "transaction_put");
+	typeof(transaction_put) *real = dlsym(RTLD_NEXT, "transaction_put");
 
 	validates = true;
 	const struct staged *staged = real(t, put, p);

@@ -14,7 +14,6 @@
 #include "quorate/reason.h"
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -7,7 +7,6 @@
 #ifndef QUORATE_TESTS_BOUND_H
 #define QUORATE_TESTS_BOUND_H
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -24,7 +24,7 @@ static int offered; /* pairs of a monitor and a probe that were considered for a
 
 /* Counts the call, and declares `real`, the library's own FUNCTION. */
 #define COUNT(function)                                                                            \
-	__typeof__(function) *real = dlsym(RTLD_NEXT, #function);                                  \
+	typeof(function) *real = dlsym(RTLD_NEXT, #function);                                      \
 	examined++
 
 void monitor_each_credential(const struct monitor *m, const char *path, credential_fn fn, void *arg)
@@ -47,7 +47,7 @@ const struct maintenance *registry_maintenance_of(struct registry *r, const stru
 
 bool registry_eligible(struct registry *r, const struct probe *probe, const struct monitor *m)
 {
-	__typeof__(registry_eligible) *real = dlsym(RTLD_NEXT, "registry_eligible");
+	typeof(registry_eligible) *real = dlsym(RTLD_NEXT, "registry_eligible");
 
 	offered++;
 	return real(r, probe, m);
@@ -57,7 +57,7 @@ static bool counts_objectives;
 
 bool coverage_has(const struct coverage *c, const struct monitor *m)
 {
-	__typeof__(coverage_has) *real = dlsym(RTLD_NEXT, "coverage_has");
+	typeof(coverage_has) *real = dlsym(RTLD_NEXT, "coverage_has");
 
 	examined += counts_objectives;
 	return real(c, m);

@@ -517,7 +517,7 @@ static int n_blocks_parsed;
 
 json_t *json_block_load(const struct json_block *b)
 {
-	__typeof__(json_block_load) *real = dlsym(RTLD_NEXT, "json_block_load");
+	typeof(json_block_load) *real = dlsym(RTLD_NEXT, "json_block_load");
 
 	n_blocks_parsed += b->text != NULL;
 	return real(b);

@@ -25,7 +25,7 @@ static const char *const organizations[] = {"acme", "globex"};
 #define ORGANIZATIONS ((int)ARRAY_LEN(organizations))
 
 /* The wall clock of the main thread stands still at this second, unless it is 0. */
-static _Thread_local int64_t now_s;
+static thread_local int64_t now_s;
 
 int clock_gettime(clockid_t id, struct timespec *out)
 {

@@ -12,7 +12,7 @@ static size_t hint_names;
 
 const char *nearest_name(const char *name, const char *const *candidates, size_t n)
 {
-	__typeof__(nearest_name) *real = dlsym(RTLD_NEXT, "nearest_name");
+	typeof(nearest_name) *real = dlsym(RTLD_NEXT, "nearest_name");
 
 	hint_names += n;
 	return real(name, candidates, n);

@@ -368,7 +368,7 @@ static int n_orders_sought, n_orders_repeated;
 
 bool order_log_again(struct order_log *log, const struct id *monitor)
 {
-	__typeof__(order_log_again) *real = dlsym(RTLD_NEXT, "order_log_again");
+	typeof(order_log_again) *real = dlsym(RTLD_NEXT, "order_log_again");
 	bool found = real(log, monitor);
 
 	n_orders_sought++;
@@ -431,7 +431,7 @@ static size_t n_channel_lists;
 
 json_t *receivers_channels(const struct receivers *rc)
 {
-	__typeof__(receivers_channels) *real = dlsym(RTLD_NEXT, "receivers_channels");
+	typeof(receivers_channels) *real = dlsym(RTLD_NEXT, "receivers_channels");
 
 	n_channel_lists++;
 	return real(rc);

@@ -9,7 +9,6 @@
 #include "probe/http/http_json.h"
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -9,7 +9,6 @@
 #include "coordinator/statuspages/markdown.h"
 #include "proto/base/mem.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

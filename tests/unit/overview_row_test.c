@@ -43,8 +43,7 @@ static void assert_text_stays(char *t)
 {
 	char other[] = "other";
 	struct monitor m = {.name = t, .organization = t, .target = t, .service = t};
-	__typeof__(*m.labels.item) labels[] = {
-		{.name = t, .value = t}, {.name = other, .value = t}};
+	typeof(*m.labels.item) labels[] = {{.name = t, .value = t}, {.name = other, .value = t}};
 
 	m.labels.item = labels;
 	m.labels.n = ARRAY_LEN(labels);

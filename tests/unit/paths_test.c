@@ -9,7 +9,6 @@
 #include "coordinator/explain/paths.h"
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 /* "10.0.0.1 * 10.0.0.2 !" : hops with blanks between them, * for one that is silent, ! when the last one is the target;

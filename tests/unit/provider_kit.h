@@ -18,7 +18,7 @@
 
 #include <event2/event.h>
 
-static _Thread_local size_t compared;
+static thread_local size_t compared;
 
 __attribute__((no_sanitize("address", "thread", "undefined"))) int(strcmp)(
 	const char *a, const char *b)

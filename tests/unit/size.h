@@ -6,7 +6,6 @@
 #ifndef QUORATE_TESTS_SIZE_H
 #define QUORATE_TESTS_SIZE_H
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

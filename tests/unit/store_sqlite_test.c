@@ -502,7 +502,7 @@ static struct store_batch *mute_of_version(struct fixture *f, int n, int version
 
 #define VERSION     "PRAGMA user_version"
 #define COUNT_MUTES "SELECT count(*) FROM object WHERE kind = 24"
-_Static_assert(STORE_MUTE == 24, "the kind in COUNT_MUTES");
+static_assert(STORE_MUTE == 24, "the kind in COUNT_MUTES");
 
 static const char *copy_name(void)
 {

@@ -10,7 +10,6 @@
 #include "tests/unit/pki.h"
 
 #include <signal.h>
-#include <stdbool.h>
 #include <string.h>
 #include <dlfcn.h>
 #include <sys/socket.h>

@@ -63,7 +63,7 @@ static struct {
 	.alarm_at_us = VIRTUAL_NEVER,
 	.mutex = PTHREAD_MUTEX_INITIALIZER};
 
-static _Thread_local bool virtual_main_thread;
+static thread_local bool virtual_main_thread;
 
 static inline int64_t virtual_us(const struct timespec *t)
 {

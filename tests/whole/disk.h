@@ -3,7 +3,6 @@
 #ifndef QUORATE_TESTS_WHOLE_DISK_H
 #define QUORATE_TESTS_WHOLE_DISK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum disk_lane { DISK_STATE, DISK_RESULTS, DISK_QUERIES, DISK_LANES };

@@ -8,7 +8,6 @@
 #ifndef QUORATE_TESTS_WHOLE_HISTORY_H
 #define QUORATE_TESTS_WHOLE_HISTORY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -18,7 +18,7 @@ const char *const pager_names[] = {"first", "second", NULL};
 const char *const kind_names[] = {"down", "slow", "certificate", "loss", "value", "addresses",
 	"failures", "regional", "undetermined", "flapping", "probe", "objective", "forecast",
 	"differs", "changed", NULL};
-_Static_assert((int)KINDS == (int)ALERT_KIND_COUNT,
+static_assert((int)KINDS == (int)ALERT_KIND_COUNT,
 	"a new kind of alert needs a row in causes.c and in scenes.c");
 const char *const probe_names[] = {"tokyo", "frankfurt", "virginia", NULL};
 const char *const seat_names[] = {"tokyo", "frankfurt", "virginia", "sydney", "mumbai", NULL};

@@ -47,7 +47,7 @@ static const struct {
 	{"flag", "{\"type\": \"boolean\", \"default\": false}"},
 	{"limit", "{\"type\": \"integer\", \"minimum\": 1, \"maximum\": 500, \"default\": 100}"},
 };
-_Static_assert(PAGE_MAX == 500 && PAGE_DEFAULT == 100, "the row 'limit' says so");
+static_assert(PAGE_MAX == 500 && PAGE_DEFAULT == 100, "the row 'limit' says so");
 
 static const struct {
 	const char *word;

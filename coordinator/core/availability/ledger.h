@@ -10,7 +10,6 @@
 #ifndef QUORATE_CORE_LEDGER_H
 #define QUORATE_CORE_LEDGER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -186,7 +186,7 @@ static void replay_until(struct replay *s, int64_t end_ms)
 void rehearsal_play(const struct watch_rule *rule, int per_seat, const struct rehearsal_vote *votes,
 	size_t n, int64_t end_ms, rehearsal_fn fn, void *arg)
 {
-	_Alignas(struct watch) unsigned char memory[WATCH_SIZE(VOTERS_MAX)];
+	alignas(struct watch) unsigned char memory[WATCH_SIZE(VOTERS_MAX)];
 	struct replay s = {.votes = votes,
 		.n = n,
 		.w = (struct watch *)memory,

@@ -24,7 +24,6 @@
 #include "quorate/attr.h"
 #include "quorate/id.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The number of rows that released versions expect. */

@@ -16,7 +16,6 @@
 #include "coordinator/core/outage/outage_clock.h"
 #include "quorate/verdict.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct watch;

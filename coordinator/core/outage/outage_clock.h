@@ -41,7 +41,6 @@
 
 #include "quorate/duration.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

@@ -11,7 +11,6 @@
 #ifndef QUORATE_CORE_RECHECK_H
 #define QUORATE_CORE_RECHECK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Part of struct watch_notes. A time of 0 means none. */

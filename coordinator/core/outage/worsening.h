@@ -17,7 +17,6 @@
 #ifndef QUORATE_CORE_WORSENING_H
 #define QUORATE_CORE_WORSENING_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Part of struct watch_notes. A time of 0 means none. */

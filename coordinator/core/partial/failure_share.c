@@ -31,7 +31,7 @@
 /* One earlier failure may be a stray error, so it takes two to suppress a regional alert. */
 #define INTERMITTENT_FAILURES 2
 
-_Static_assert(SEATS_MAX <= 32, "a bit for each seat");
+static_assert(SEATS_MAX <= 32, "a bit for each seat");
 
 /* ---- the rule */
 

@@ -16,7 +16,6 @@
 #include "quorate/limits.h"
 #include "quorate/verdict.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* More buckets would move the window more smoothly, at four bytes each for every voter. */

@@ -54,7 +54,6 @@
 #ifndef QUORATE_CORE_PARTIAL_H
 #define QUORATE_CORE_PARTIAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

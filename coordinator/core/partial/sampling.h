@@ -17,7 +17,6 @@
 #ifndef QUORATE_CORE_SAMPLING_H
 #define QUORATE_CORE_SAMPLING_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

@@ -20,7 +20,6 @@
 #ifndef QUORATE_CORE_CRITICAL_PHASE_H
 #define QUORATE_CORE_CRITICAL_PHASE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

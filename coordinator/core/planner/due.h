@@ -7,8 +7,6 @@
 #ifndef QUORATE_CORE_DUE_H
 #define QUORATE_CORE_DUE_H
 
-#include <stdbool.h>
-
 /* Whether the messages of a channel can inform or wake a recipient. */
 enum planner_reach {
 	REACH_PROGRAM, /* software reads it, as with a webhook; it gets every event, in order */

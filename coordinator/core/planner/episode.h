@@ -42,7 +42,6 @@
 
 #include "quorate/duration.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

@@ -99,7 +99,6 @@
 #include "quorate/list.h"
 #include "quorate/verdict.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

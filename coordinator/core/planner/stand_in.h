@@ -12,7 +12,6 @@
 #ifndef QUORATE_CORE_STAND_IN_H
 #define QUORATE_CORE_STAND_IN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A longer time would group monitors with longer intervals, but hide a new fault for longer. */

@@ -12,7 +12,6 @@
 #ifndef QUORATE_ALLOWANCE_H
 #define QUORATE_ALLOWANCE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A larger burst tolerates more uneven traffic, but lets one probe occupy the loop for longer. */

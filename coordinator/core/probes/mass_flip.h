@@ -8,7 +8,6 @@
 #ifndef QUORATE_CORE_MASS_FLIP_H
 #define QUORATE_CORE_MASS_FLIP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The default interval, within which all monitors notice a common fault. */

@@ -14,7 +14,6 @@
 
 #include "coordinator/core/alert.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* How long a probe must be silent to be counted here. This is less than PROBE_LOST_MS by more than

@@ -88,7 +88,7 @@ void proof_apply(struct watch *w)
 	for (int i = 0; i < w->n_voters; i++)
 		update_exclusion(&w->voter[i], aside >> w->voter[i].seat & 1);
 	/* A configured quorum that exceeds the remaining seats is reduced to their number. */
-	(void)!quorum_resolve(&policy, rule->seats - __builtin_popcount(aside), &w->rule.quorum);
+	(void)quorum_resolve(&policy, rule->seats - __builtin_popcount(aside), &w->rule.quorum);
 	quorum_reserve(&policy, rule->awaited, &w->rule.quorum);
 }
 

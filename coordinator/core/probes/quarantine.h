@@ -25,7 +25,6 @@
 
 #include "quorate/limits.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

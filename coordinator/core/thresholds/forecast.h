@@ -10,7 +10,6 @@
 
 #include "coordinator/core/damping.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -72,7 +72,7 @@ struct sighting {
 	int32_t longest_gap;             /* the most misses between two hits */
 	int64_t first_at_ms, last_at_ms; /* starts of its first and its newest hit */
 };
-_Static_assert(SEATS_MAX <= 16, "a bit for each seat");
+static_assert(SEATS_MAX <= 16, "a bit for each seat");
 
 /* All zero at first. */
 struct sightings {

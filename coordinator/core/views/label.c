@@ -7,7 +7,7 @@ const char *const monitor_label_names[] = {"down", "missed", "failed", "undeterm
 	"recovering", "partly_down", "unstable", "slow", "packet_loss", "threshold", "expiring",
 	"differs", "changed", "forecast", "degraded", "pending", "maintenance", "paused", "up",
 	NULL};
-_Static_assert(sizeof(monitor_label_names) / sizeof(*monitor_label_names) == LABEL_COUNT + 1,
+static_assert(sizeof(monitor_label_names) / sizeof(*monitor_label_names) == LABEL_COUNT + 1,
 	"each label has a name");
 
 /*

@@ -4,7 +4,6 @@
 #ifndef QUORATE_NOTIFY_CHAT_MARKUP_H
 #define QUORATE_NOTIFY_CHAT_MARKUP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -41,7 +41,7 @@ static const char *const paths[] = {NULL, NULL, NULL, "type", "timestamp", "data
 	"data.monitor.service", "data.monitor.memo", "data.probe.name", "data.organization",
 	"data.reason.text", "data.reason.code", "data.started_at", "data.ended_at", "data.url",
 	NULL};
-_Static_assert(ARRAY_LEN(paths) + 1 == ARRAY_LEN(fill_names), "each name has a place");
+static_assert(ARRAY_LEN(paths) + 1 == ARRAY_LEN(fill_names), "each name has a place");
 
 struct facts *facts_new_for_page(
 	const char *id, const struct notification *notification, const json_t *page)

@@ -10,7 +10,6 @@
 #include "quorate/attr.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The valid placeholder names, besides "label.NAME"; NULL-terminated. */

@@ -6,7 +6,6 @@
 #include "quorate/attr.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 enum webhook_format {
 	FORMAT_STANDARD,     /* the message as Standard Webhooks have it */

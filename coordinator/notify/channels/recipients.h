@@ -13,8 +13,6 @@
 
 #include "quorate/list.h"
 
-#include <stdbool.h>
-
 #define RECIPIENTS_MAX 50
 
 enum recipient_state { RECIPIENT_WAITING, RECIPIENT_DELIVERED, RECIPIENT_REJECTED };

@@ -5,7 +5,6 @@
 #define QUORATE_NOTIFY_TWILIO_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /*
  * Whether SIGNATURE is that of a request to URL with the fields of FORM, by an account with TOKEN.

@@ -9,7 +9,6 @@
 
 #include "proto/alert.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The traits of an alert, the most specific one first. */

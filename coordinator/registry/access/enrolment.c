@@ -15,7 +15,7 @@
 #include <utlist.h>
 
 #define SLOT_BYTE 15 /* of an id */
-_Static_assert(ENROLLED_PROBES_MAX <= 256, "the number of a slot is one byte");
+static_assert(ENROLLED_PROBES_MAX <= 256, "the number of a slot is one byte");
 
 // clang-format off
 #define OF(member) offsetof(struct enrolment_key, member)

@@ -523,5 +523,5 @@ void apply_check(struct applying *a, struct problems *p)
 			"accepted: at most %lld (--prune-max), since a file may be missing",
 			a->pruned, a->of_source, a->request.source->name, (long long)most);
 	apply_set_aside(a, p);
-	(void)!transaction_check(a->request.transaction, p);
+	(void)transaction_check(a->request.transaction, p);
 }

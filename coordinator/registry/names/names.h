@@ -9,8 +9,6 @@
 
 #include "quorate/attr.h"
 
-#include <stdbool.h>
-
 /* The form in which names are compared: Unicode's form C, with common spaces and none around them.
  * Owned by the caller; NULL: NAME, which is UTF-8, has that form. */
 char *name_form(const char *name);

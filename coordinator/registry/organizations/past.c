@@ -266,13 +266,13 @@ static void remove_leftovers(struct registry *r, const char *name, int64_t until
 			leftovers_include(*type) && (object = objects_next(r, *type, object));)
 			if (text_same(object_owner(*type, object), name) &&
 				written_wall_ms(*type, object) <= until_wall_ms)
-				(void)!registry_remove(
+				(void)registry_remove(
 					r, *type, object, &(struct problems){0}, NULL, NULL);
 	if (rc && !receivers_can_send(rc) && rc->groups.n + rc->routes.n + rc->rotas.n > 0) {
 		json_t *nothing = json_pack("{s:[], s:[]}", "channels", "rotas");
 		struct problems none = {0};
 
-		(void)!registry_set_receivers(r, name, nothing, false, &none, NULL, NULL);
+		(void)registry_set_receivers(r, name, nothing, false, &none, NULL, NULL);
 		json_decref(nothing);
 	}
 }

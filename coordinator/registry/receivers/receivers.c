@@ -446,7 +446,7 @@ static void decode(const struct draft *d, struct problems *p)
 			p, "organization", "'%.64s' is not accepted; accepted: %s", d->name, why);
 	else
 		registry_check_organization(d->registry, "organization", d->name, p);
-	(void)!receivers_decode(d->in, registry_receivers(d->registry, d->name), rc, p);
+	(void)receivers_decode(d->in, registry_receivers(d->registry, d->name), rc, p);
 	mem_set(&rc->organization, d->name);
 }
 

@@ -347,7 +347,7 @@ static void decode(const struct draft *d, struct problems *p)
 
 	if (secret_name_check(&name, &why) == -1)
 		problems_add(p, "name", "'%.64s' cannot be used; accepted: %s", name, tr(why));
-	(void)!schema_decode(&secret_value_schema, SCHEMA_STRICT, d->in, &secret->value, p);
+	(void)schema_decode(&secret_value_schema, SCHEMA_STRICT, d->in, &secret->value, p);
 	secret->name = mem_strdup(name);
 	derive(secret);
 }

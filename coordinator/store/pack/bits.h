@@ -5,7 +5,6 @@
 
 #include "quorate/attr.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

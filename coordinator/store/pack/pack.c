@@ -12,7 +12,6 @@
 #include "proto/base/gzip.h"
 #include "proto/base/mem.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

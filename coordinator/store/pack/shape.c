@@ -9,7 +9,6 @@
 #include "proto/base/grow.h"
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -6,8 +6,6 @@
 #include "coordinator/store/pack/pack.h"
 #include "proto/base/buf.h"
 
-#include <stdbool.h>
-
 /* The numbers of one document, in the order of its text. */
 struct numbers {
 	uint64_t *item; /* owned */

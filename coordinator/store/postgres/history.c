@@ -133,7 +133,7 @@ json_t *postgres_query_history(struct postgres_store *s, const struct history_fi
 	if (add_all(session, &h, why) == PG_DONE)
 		list = history_list(&h);
 	if (session->conn)
-		(void)!pg_run(session, "COMMIT", why);
+		(void)pg_run(session, "COMMIT", why);
 	history_steps_clear(&h);
 	return list;
 }

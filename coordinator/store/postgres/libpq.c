@@ -4,7 +4,6 @@
 #include "coordinator/store/postgres_support.h"
 
 #include <dlfcn.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

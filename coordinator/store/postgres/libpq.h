@@ -49,7 +49,7 @@
 	X(PQtransactionStatus)
 
 struct libpq {
-#define LIBPQ_MEMBER(name) __typeof__(name) *(name);
+#define LIBPQ_MEMBER(name) typeof(name) *(name);
 	LIBPQ_FUNCTIONS(LIBPQ_MEMBER)
 #undef LIBPQ_MEMBER
 };

@@ -101,7 +101,7 @@ static json_t *list_of(const struct result_page *p, const struct probes *probes)
 		snprintf(number, sizeof(number), "%lld", (long long)found->source);
 		const char *text = json_string_value(json_object_get(probes->of_source, number));
 		if (text)
-			(void)!id_parse(text, &probe);
+			(void)id_parse(text, &probe);
 		(void)json_array_append_new(
 			list, row_result(&probe, found->started_wall_ms, found->row, found->late,
 				      found->document));
@@ -129,7 +129,7 @@ json_t *postgres_query_results(
 	if (end == PG_DONE)
 		list = list_of(&page, &probes);
 	if (session->conn)
-		(void)!pg_run(session, "COMMIT", why);
+		(void)pg_run(session, "COMMIT", why);
 	result_page_clear(&page);
 	json_decref(probes.of_source);
 	return list;

@@ -86,7 +86,7 @@ void runs_leave(struct runs *r)
 	/* An exiting process does not wait for an unreachable database. */
 	r->session.may_open = false;
 	if (r->me.node)
-		(void)!pg_query(&r->session, "SELECT leave_runs($1)", args, NULL, NULL, ignored);
+		(void)pg_query(&r->session, "SELECT leave_runs($1)", args, NULL, NULL, ignored);
 	pg_close(&r->session);
 	postgres_free(r->store);
 	free(r);
@@ -232,7 +232,7 @@ char *runs_get_file(struct runs *r, const char *name)
 	char ignored[WHY_SIZE];
 	const struct sql_value args[] = {sql_text(name)};
 
-	(void)!pg_query(&r->session, "SELECT document FROM shared_file WHERE name = $1", args,
+	(void)pg_query(&r->session, "SELECT document FROM shared_file WHERE name = $1", args,
 		unseal_file_row, &file, ignored);
 	return file.text;
 }

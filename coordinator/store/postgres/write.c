@@ -87,7 +87,7 @@ static enum pg_end reconnect_writers(struct postgres_store *s, char why[WHY_SIZE
 	char *name = pg_name(&s->writer[QUEUE_RESULTS]);
 	const struct sql_value args[] = {sql_text(name)};
 
-	(void)!pg_query(session,
+	(void)pg_query(session,
 		"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1",
 		args, NULL, NULL, why);
 	free(name);

@@ -221,7 +221,7 @@ struct legacy_header {
 	int32_t reason;
 	int16_t verdict, late;
 };
-_Static_assert(sizeof(struct legacy_header) == 96, "the stored layout has changed");
+static_assert(sizeof(struct legacy_header) == 96, "the stored layout has changed");
 
 static bool read_legacy_header(const char *from, struct legacy_header *h)
 {

@@ -34,7 +34,7 @@ struct opinions {
 	char *detail[SEATS_MAX]; /* of the results, in the order of core.item */
 	struct opinion_request *request;
 };
-_Static_assert(offsetof(struct opinions, core) == 0, "opinions_of() casts the pointer");
+static_assert(offsetof(struct opinions, core) == 0, "opinions_of() casts the pointer");
 
 static struct opinions *opinions_of(const struct watched_monitor *wd)
 {
@@ -297,7 +297,7 @@ static json_t *regions_without_spare_probe(const struct watched_monitor *wd, str
 			continue;
 		json_object_set_new(seen, probe->region, json_true());
 		json_array_append_new(out, json_string(probe->region));
-		(void)!buf_printf(text, "%s%s", text->size_bytes ? ", " : "", probe->region);
+		(void)buf_printf(text, "%s%s", text->size_bytes ? ", " : "", probe->region);
 	}
 	json_decref(seen);
 	free(c);

@@ -12,8 +12,7 @@
  *    the watch.
  * 2. core/partial/partial.h opens a `failures` alert, which only informs. It makes the alert
  *    critical when a quorum of seats has seen more than about a seventh of the checks fail for the
- *    long wait of core/outage/outage_clock.h: 8 minutes with a wake_after of
- * 2.
+ *    long wait of core/outage/outage_clock.h: 8 minutes with a wake_after of 2.
  * 3. carry_out.c passes that change to the alerts, where the planner pages (alerts/plan.h). A page
  *    for the same host can include the outage earlier (hosts.h).
  * 4. The incident ends after wake_after without a failure and PARTIAL_RECOVERY_CHECKS consecutive

@@ -8,7 +8,6 @@
 #define QUORATE_VERDICTS_BROWSER_LOAD_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 struct candidate;

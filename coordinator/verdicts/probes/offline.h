@@ -7,7 +7,6 @@
 #ifndef QUORATE_VERDICTS_OFFLINE_H
 #define QUORATE_VERDICTS_OFFLINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct verdicts;

@@ -6,7 +6,6 @@
 #include "quorate/reason.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Whether an address in RESULT has REASON, regardless of the overall reason of RESULT. */

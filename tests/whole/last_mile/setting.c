@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-_Static_assert(HANDOVER_S == 25 * 60, "the rotas hand over at 10:25");
+static_assert(HANDOVER_S == 25 * 60, "the rotas hand over at 10:25");
 
 // clang-format off
 #define PERSON(name, index) \
