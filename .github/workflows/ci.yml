@@ -28,7 +28,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - if: matrix.cc != 'gcc'
         run: apt-get install -y --no-install-recommends clang-22 libclang-rt-22-dev
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: make deps && make clean && useradd --create-home tester && chown -R tester .
       - run: runuser -u tester -- env CC=${{ matrix.cc }} .ci/run check
 
@@ -44,10 +44,15 @@ jobs:
       matrix:
         job: [lint, check-histories, check-e2e, check-services, packages, check-fleet, check-libraries]
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v6
+      # Node.js needs libatomic1, and micromamba is unpacked with bzip2.
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git libatomic1 make
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the tests build released versions from the history
+      - uses: actions/setup-node@v7 # Debian 12 has Node.js 18
+        with:
+          node-version: 26
+      - uses: mamba-org/setup-micromamba@v3 # for the servers that Debian lacks
       - run: git config --global --add safe.directory "$PWD"
       - name: Allow the user namespaces of Chromium's sandbox, which Ubuntu restricts
         run: f=/proc/sys/kernel/apparmor_restrict_unprivileged_userns; [ ! -e "$f" ] || echo 0 >"$f"
@@ -66,12 +71,15 @@ jobs:
       matrix:
         part: [code, hosts, long, bounds]
     steps:
-      - run: apt-get update && apt-get dist-upgrade -y && apt-get install -y --no-install-recommends bzip2 ca-certificates git make
-      - uses: actions/checkout@v6
+      - run: apt-get update && apt-get dist-upgrade -y && apt-get install -y --no-install-recommends bzip2 ca-certificates git libatomic1 make
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
       - name: Allow the user namespaces of Chromium's sandbox, which Ubuntu restricts
         run: f=/proc/sys/kernel/apparmor_restrict_unprivileged_userns; [ ! -e "$f" ] || echo 0 >"$f"
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
       - run: PART=${{ matrix.part }} .ci/run check-all

@@ -28,7 +28,7 @@ jobs:
       signed: ${{ steps.key.outputs.signed }}
     steps:
       - run: apt-get update && apt-get dist-upgrade -y && apt-get install -y --no-install-recommends ca-certificates gh git gpg gpg-agent make
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -86,7 +86,7 @@ jobs:
       options: --privileged
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends buildah ca-certificates git
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: actions/download-artifact@v8
