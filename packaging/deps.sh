@@ -61,4 +61,20 @@ install() { # shellcheck disable=SC2086
 }
 echo "Installing with ${sudo:+sudo }apt-get (the log is $log):$missing"
 # The first attempt fails if the package lists are missing or outdated: refresh them once.
-install || { $sudo apt-get -qq update >>"$log" 2>&1 && install; } || { tail -20 "$log" >&2; give_up "apt-get failed"; }
+install || { $sudo apt-get -qq update >>"$log" 2>&1 && install; } && exit 0
+
+tail -20 "$log" >&2
+# One package that apt cannot install stops all others, so the message names only that one.
+unavailable=
+for package in $missing; do
+    apt-get --simulate --no-install-recommends install "$package" >/dev/null 2>&1 || unavailable="$unavailable $package"
+done
+[ -n "$unavailable" ] || give_up "apt-get failed"
+echo "make: apt cannot install:$unavailable" >&2
+case $unavailable in
+*clang*-22* | *libclang-rt-22*)
+    echo "    Debian has Clang 22 in its security suite. Add it to apt's sources (on Debian 12: bookworm-security), and run make again." >&2
+    echo "    With another GCC 16 or Clang 22, run: make CC=COMMAND" >&2 ;;
+*) echo "    Add a source with these packages to apt, or install them in another way, and run make again." >&2 ;;
+esac
+exit 1
