@@ -66,10 +66,15 @@ SAN    := $(if $(SANITIZE),-fsanitize=$(SANITIZE:fuzzer=address$(comma)fuzzer-no
 LIGHT  := $(and $(filter address,$(SANITIZE)),$(if $(filter all,$(UBSAN)),,yes))
 SAN    += $(if $(LIGHT),-fno-sanitize=null$(comma)alignment$(comma)pointer-overflow$(comma)object-size)
 UNITY  := $(or $(LIGHT),$(filter quick,$(FLAVOR)))
-FORTIFY := $(if $(findstring _FORTIFY_SOURCE,$(CPPFLAGS) $(CFLAGS)),,-D_FORTIFY_SOURCE=2)
+FORTIFY := $(if $(findstring _FORTIFY_SOURCE,$(CPPFLAGS) $(CFLAGS)),,-D_FORTIFY_SOURCE=3)
+# What GCC's -fhardened sets. Clang lacks that option, and GCC warns if a distribution has set one of its parts.
+HARDEN_x86_64  := -fstack-clash-protection -fcf-protection=full
+HARDEN_aarch64 := -fstack-clash-protection -mbranch-protection=standard
+HARDENED       := $(if $(FLAVOR),,-fstack-protector-strong -ftrivial-auto-var-init=zero $(FORTIFY) \
+	$(HARDEN_$(firstword $(subst -, ,$(shell $(CC) -dumpmachine 2>/dev/null)))))
 # The tests link the same objects as a shared library. Without interposition the code is as fast as with -fPIE, but a test could not
 # replace a function for the other sources of its group.
-HARDEN := -fPIC $(if $(UNITY),,-fno-semantic-interposition) $(if $(FLAVOR),,-fstack-protector-strong $(FORTIFY))
+HARDEN := -fPIC $(if $(UNITY),,-fno-semantic-interposition) $(HARDENED)
 CFLAGS ?= $(if $(FLAVOR),$(if $(UNITY),-O0,$(if $(filter address,$(SANITIZE)),-Og,-O1)) -g1 -pipe,-O2 -g)
 # Since version 15, GCC lets {0} zero only the first member of a union. Clang zeroes all of it, and lacks this option.
 ZERO   := $(shell $(CC) -fzero-init-padding-bits=all -E -x c /dev/null >/dev/null 2>&1 && echo -fzero-init-padding-bits=all)
