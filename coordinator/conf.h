@@ -9,6 +9,9 @@
 #include "proto/policy.h"
 #include "proto/proxy/proxy.h"
 
+enum role : int;          /* registry/registry.h */
+enum secret_method : int; /* signon/conf.h */
+
 struct metrics_conf {
 	struct strings labels; /* of monitors, that all their metrics have */
 	int64_t series;        /* about monitors, in one scrape */
@@ -24,7 +27,7 @@ struct receivers_conf {
 /* The rights of the members of a group at the OpenID provider. */
 struct sign_on_group {
 	char *group;
-	int role;                     /* enum role */
+	enum role role;
 	struct strings organizations; /* none: all */
 };
 
@@ -38,13 +41,13 @@ struct sign_on_conf {
 	char *ca_file;         /* NULL: the system's authorities */
 	struct strings scopes; /* besides "openid" */
 	char *user_claim, *groups_claim;
-	char *name_claim;         /* NULL: keys are named by `user_claim` */
-	int client_secret_method; /* enum secret_method, in signon/conf.h */
-	struct list groups;       /* of struct sign_on_group; the first match applies */
+	char *name_claim; /* NULL: keys are named by `user_claim` */
+	enum secret_method client_secret_method;
+	struct list groups; /* of struct sign_on_group; the first match applies */
 };
 
 /* What happens to messages while the database that coordinators share does not answer for long. */
-enum without_database_choice { WITHOUT_DATABASE_REPORT, WITHOUT_DATABASE_WAIT };
+enum without_database_choice : int { WITHOUT_DATABASE_REPORT, WITHOUT_DATABASE_WAIT };
 
 /* Certificates from a certificate authority; the table is in acme/conf.c. */
 struct acme_conf {
@@ -55,15 +58,15 @@ struct acme_conf {
 	struct strings names;
 };
 
-enum door_tls_min { DOOR_TLS_13, DOOR_TLS_12 };
+enum door_tls_min : int { DOOR_TLS_13, DOOR_TLS_12 };
 
 struct coordinator_conf {
 	char *store; /* "sqlite:/var/lib/quorate-coordinator", "postgresql://…" or "memory:" */
 	char *store_password_file; /* of PostgreSQL; NULL: it needs no password */
 	char *cluster_address; /* where others that share the database reach this one; NULL: it works alone */
-	int without_database; /* enum without_database_choice */
-	char *state_dir;      /* admin.key, sockets; 0700 */
-	struct {              /* link: */
+	enum without_database_choice without_database;
+	char *state_dir; /* admin.key, sockets; 0700 */
+	struct {         /* link: */
 		char *report_address;
 		char *orders_address;
 	};
@@ -79,7 +82,7 @@ struct coordinator_conf {
 		struct strings door_former_ports; /* former_ports: still open after a move */
 		int64_t door_connections, door_per_address;
 		struct strings door_proxy_from; /* proxy_protocol_from: networks of fronts */
-		int door_tls_min; /* tls_min: enum door_tls_min, for clients that see door_certificate */
+		enum door_tls_min door_tls_min; /* tls_min: for clients that see door_certificate */
 		struct acme_conf door_acme;
 	};
 	struct allowance_rates limits; /* limits: of each probe */

@@ -76,7 +76,7 @@ struct suspicion {
 
 /* Whether the probe's own network works, judged by its anchors. The values go from best to
  * worst. */
-enum self_test { SELF_NOT_JUDGED, SELF_OK, SELF_FAILED };
+enum self_test : int { SELF_NOT_JUDGED, SELF_OK, SELF_FAILED };
 extern const char *const self_test_names[]; /* not_judged ok failed */
 
 struct report {
@@ -92,7 +92,7 @@ struct report {
 	struct list pictures;   /* of struct picture: likewise, one at most */
 	/* True if the probe has stored the pins that it last received, or does not need them. */
 	bool pins_kept;
-	int self_test; /* enum self_test */
+	enum self_test self_test;
 	char *address; /* of the door, as the probe has dialled it; NULL: unknown */
 };
 

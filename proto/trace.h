@@ -10,8 +10,8 @@
 /* Asks a probe for the path to HOST. */
 struct trace_order {
 	struct id id;
-	char *host;   /* a name or an address */
-	int family;   /* enum address_family */
+	char *host; /* a name or an address */
+	enum address_family family;
 	int64_t port; /* to trace by TCP; less than 1: by ICMP */
 	char *source; /* a local address for a trace by TCP; may be NULL */
 };

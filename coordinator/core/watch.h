@@ -128,7 +128,7 @@ enum watch_block {
 enum burst_goal { BURST_NONE, BURST_DOWN, BURST_UP };
 
 /* How the voters check in a burst: at the same instant, one after the other, or not at all. */
-enum confirm_pace { PACE_TOGETHER, PACE_STAGGERED, PACE_SCHEDULED };
+enum confirm_pace : uint8_t { PACE_TOGETHER, PACE_STAGGERED, PACE_SCHEDULED };
 
 /* The confirmation burst under way, or the last one. Only burst.c changes it, except for
  * `answered`, which watch_take() sets. */
@@ -328,7 +328,7 @@ struct watch {
 	uint32_t confirmed_certificate;
 
 	/* Changed by confirm_pace.c. */
-	uint8_t pace;       /* enum confirm_pace */
+	enum confirm_pace pace;
 	bool was_throttled; /* status 429 in a round is among the reasons for that pace */
 	int64_t paced_at_ms;
 	int64_t steady_since_ms; /* since when the scheduled checks contradict `down`; 0: they do not */
@@ -398,7 +398,7 @@ struct watch_action {
 	bool staggered; /* ORDER_BURST: no voter checks yet; an ORDER_VOTER follows for each */
 	int voter;      /* its index */
 	int first_opinion;
-	int reason; /* enum reason: the most frequent one among the votes for the alert */
+	enum reason reason; /* the most frequent one among the votes for the alert */
 };
 
 #define WATCH_ACTIONS_MAX 24

@@ -23,12 +23,12 @@
 
 #include <stdint.h>
 
-enum job_state { JOB_NEW, JOB_UP, JOB_FAILED, JOB_MISSING, JOB_TOO_LONG };
+enum job_state : int { JOB_NEW, JOB_UP, JOB_FAILED, JOB_MISSING, JOB_TOO_LONG };
 extern const char *const job_state_names[]; /* new up failed missing too_long */
 
 /* Why the awaited report may be missing although the job works. SPENT: the job has failed again, so
  * nothing excuses it. */
-enum job_excuse { EXCUSE_NONE, EXCUSE_OFFLINE, EXCUSE_MAINTENANCE, EXCUSE_SPENT };
+enum job_excuse : int { EXCUSE_NONE, EXCUSE_OFFLINE, EXCUSE_MAINTENANCE, EXCUSE_SPENT };
 extern const char *const job_excuse_names[];
 
 /* A heartbeat that was registered a moment ago needs no report yet: its job has to be changed
@@ -36,7 +36,7 @@ extern const char *const job_excuse_names[];
 #define JOB_NEW_MS INT64_C(3600000)
 
 struct heartbeat_job {
-	int state;             /* enum job_state */
+	enum job_state state;
 	int64_t since_wall_ms; /* the next report is the first one that is due after this */
 	bool running;          /* a start was reported, and no end since */
 	int64_t started_wall_ms, ended_wall_ms; /* the last ones that were reported; UNSET: none */
@@ -52,7 +52,7 @@ struct heartbeat_job {
 	bool owed;                 /* the next report has become due */
 	int64_t postponed_wall_ms; /* the deadline that job_resume() has granted; UNSET: none */
 	int64_t failed_wall_ms;    /* the latest failure that was noticed; UNSET: none */
-	int excuse;                /* enum job_excuse */
+	enum job_excuse excuse;
 	int64_t excused_until_wall_ms; /* the excuse covers all reports due by then; UNSET: none */
 };
 

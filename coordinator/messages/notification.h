@@ -14,13 +14,13 @@
 #include "proto/schema/schema.h"
 
 /* Notifications for customers omit probes, people and other customers. */
-enum notification_audience { NOTIFICATION_FOR_OPERATORS, NOTIFICATION_FOR_CUSTOMERS };
+enum notification_audience : int { NOTIFICATION_FOR_OPERATORS, NOTIFICATION_FOR_CUSTOMERS };
 
 /* A channel's settings for its notifications, from the keys `language`, `audience` and `text` of
  * its type. */
 struct notification_style {
-	int language; /* enum notification_language */
-	int audience; /* enum notification_audience */
+	enum notification_language language;
+	enum notification_audience audience;
 	/* A template for the whole text (notification_template.h); NULL: the default text. */
 	char *text;
 };

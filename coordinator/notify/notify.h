@@ -18,7 +18,7 @@
 #include "proto/policy.h"
 
 /* Whether a channel gets the alerts that a mass flip held back one by one, or as one message. */
-enum mass_flip_style { MASS_FLIPS_EACH, MASS_FLIPS_GROUPED };
+enum mass_flip_style : int { MASS_FLIPS_EACH, MASS_FLIPS_GROUPED };
 
 /* A channel as configured in coordinator.yml (channels: [...]). */
 struct channel_conf {
@@ -29,7 +29,7 @@ struct channel_conf {
 	struct strings kinds;         /* the kinds of alerts that the channel wants; empty: all */
 	struct strings organizations; /* whose alerts the channel wants; empty: those of all */
 	struct strings formerly;      /* earlier names of the channel, whose messages it sends */
-	int mass_flips;               /* enum mass_flip_style */
+	enum mass_flip_style mass_flips;
 	int64_t digest_ms; /* minimum time between two messages; 0: each is sent separately; UNSET: the type's default */
 	int64_t timeout_ms; /* of one attempt */
 	bool page_title;    /* its messages have the title of an error page */

@@ -12,7 +12,7 @@
 #define COVERAGE_ANY_ORGANIZATION "*"
 
 /* How the criteria `monitors`, `services` and `labels` are combined. */
-enum coverage_match { COVERAGE_MATCH_ANY, COVERAGE_MATCH_ALL };
+enum coverage_match : int { COVERAGE_MATCH_ANY, COVERAGE_MATCH_ALL };
 extern const char *const coverage_match_names[];
 
 struct coverage {
@@ -22,7 +22,7 @@ struct coverage {
 	struct strings monitors; /* ids as text, however people named them */
 	struct strings services;
 	struct pairs labels; /* a monitor has to have all of them */
-	int match;           /* enum coverage_match */
+	enum coverage_match match;
 };
 
 /* The rows of a struct coverage that begins AT bytes into the object that a schema describes. */

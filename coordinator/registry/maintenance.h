@@ -18,7 +18,7 @@
 #define MAINTENANCE_FOR_MAX_MS (INT64_C(366) * 86400000)
 
 /* Releases up to 0.11.0 have not recorded it. */
-enum window_origin { WINDOW_UNKNOWN, WINDOW_MANUAL, WINDOW_FROM_FILE };
+enum window_origin : int { WINDOW_UNKNOWN, WINDOW_MANUAL, WINDOW_FROM_FILE };
 
 struct maintenance {
 	struct id id;
@@ -34,8 +34,8 @@ struct maintenance {
 	int64_t created_wall_ms;
 	int64_t ended_wall_ms; /* when a window was last ended by hand; UNSET: never */
 	char *source;          /* see SOURCE_FIELD() */
-	int origin;            /* enum window_origin */
-	bool by_customer;      /* its last author does not act for the provider */
+	enum window_origin origin;
+	bool by_customer; /* its last author does not act for the provider */
 	/* runtime state, not stored */
 	bool on;         /* within `window` */
 	bool more;       /* `window` is current or in the future; false: all windows are over */

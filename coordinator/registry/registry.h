@@ -112,7 +112,7 @@ extern const struct schema secret_schema, secret_value_schema; /* the latter: {"
  * Each role includes the permissions of the roles before it. An admin manages the keys and secrets of
  * organizations; only an operator manages the objects that all organizations share.
  */
-enum role { ROLE_VIEWER, ROLE_RESPONDER, ROLE_EDITOR, ROLE_ADMIN, ROLE_OPERATOR };
+enum role : int { ROLE_VIEWER, ROLE_RESPONDER, ROLE_EDITOR, ROLE_ADMIN, ROLE_OPERATOR };
 extern const char *const role_names[];
 
 struct api_key {
@@ -122,7 +122,7 @@ struct api_key {
 	char *user; /* the key's single sign-on user, as the proxy reports it; NULL: none */
 	char *subject; /* digests of the OpenID issuer and of `user`'s subject there; NULL: no login yet */
 	char *group; /* the group for which single sign-on created the key; NULL: a person created it */
-	int role;           /* enum role, as it was given */
+	enum role role;     /* as it was given */
 	enum role rights;   /* effective role: the admin of all organizations is an operator */
 	char *organization; /* the only organization whose objects the key sees … */
 	struct strings organizations; /* … or several; neither: all */

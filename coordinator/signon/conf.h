@@ -9,7 +9,7 @@
 #define CLIENT_SECRET_SIZE 1024
 
 /* How the client secret is sent to the token endpoint. */
-enum secret_method { SECRET_METHOD_AUTO, SECRET_METHOD_BASIC, SECRET_METHOD_POST };
+enum secret_method : int { SECRET_METHOD_AUTO, SECRET_METHOD_BASIC, SECRET_METHOD_POST };
 
 extern const struct schema sign_on_schema; /* of struct sign_on_conf */
 

@@ -18,7 +18,7 @@
 /* ---- the inside of a paragraph: a scan gives each byte a role, and then the bytes are written in
  * order */
 
-enum role {
+enum role : int {
 	ROLE_TEXT,
 	ROLE_SYNTAX,
 	ROLE_BREAK,

@@ -176,7 +176,7 @@ enum reason_cause {
 	X(HTTP_LEFT_HOST,           "http.left_host",           WARNING,  TARGET,      "the host only redirects to another server, so its own page is not checked", "ホストが別のサーバーへリダイレクトするため、このホストのページはチェックされていません")
 // clang-format on
 
-enum reason {
+enum reason : int {
 #define REASON_ENUM(e, code, class, cause, en, ja) REASON_##e,
 	REASON_TABLE(REASON_ENUM)
 #undef REASON_ENUM

@@ -9,6 +9,7 @@
 
 #include "quorate/id.h"
 #include "quorate/list.h"
+#include "quorate/monitor.h"
 #include "quorate/reason.h"
 #include "quorate/seen.h"
 #include "quorate/verdict.h"
@@ -72,10 +73,10 @@ struct chained {
 };
 
 /* The revocation status in a stapled OCSP response (RFC 6066). */
-enum ocsp_status { OCSP_GOOD, OCSP_REVOKED, OCSP_UNKNOWN, OCSP_INVALID };
+enum ocsp_status : int { OCSP_GOOD, OCSP_REVOKED, OCSP_UNKNOWN, OCSP_INVALID };
 extern const char *const ocsp_status_names[]; /* NULL-terminated */
 struct ocsp_facts {
-	int status; /* enum ocsp_status; UNSET: none was sent */
+	enum ocsp_status status; /* UNSET: none was sent */
 	int64_t this_update_wall_ms, next_update_wall_ms;
 };
 
@@ -123,9 +124,9 @@ struct ping_facts {
 /* One part of a check: a family with `family: both`, an address with `addresses: all`, or a host
  * with `other_hosts`. */
 struct family_finding {
-	int family;   /* enum address_family */
-	int verdict;  /* enum verdict */
-	int reason;   /* enum reason */
+	enum address_family family;
+	enum verdict verdict;
+	enum reason reason;
 	char *detail; /* as the result's */
 	char *host;   /* with `other_hosts`; otherwise NULL */
 	char *address;
@@ -176,10 +177,10 @@ struct result {
 			   clock */
 
 	/* finding */
-	int verdict;  /* enum verdict */
-	int reason;   /* enum reason: of the verdict, or of the worst crossed threshold */
-	char *detail; /* one sentence of what was seen; at most RESULT_DETAIL_MAX_BYTES */
-	int severity[THRESHOLD_COUNT]; /* enum severity of each threshold; NONE: not crossed or not
+	enum verdict verdict;
+	enum reason reason; /* of the verdict, or of the worst crossed threshold */
+	char *detail;       /* one sentence of what was seen; at most RESULT_DETAIL_MAX_BYTES */
+	enum severity severity[THRESHOLD_COUNT]; /* of each threshold; NONE: not crossed or not
 					  judged */
 
 	/* evidence */

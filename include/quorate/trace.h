@@ -17,7 +17,7 @@
 #define TRACES_PER_MINUTE 12
 
 /* The final response to a trace by TCP. */
-enum trace_outcome {
+enum trace_outcome : int {
 	TRACE_SILENT,      /* there was none, except from the routers on the way */
 	TRACE_OPEN,        /* the port accepts connections */
 	TRACE_REFUSED,     /* a TCP reset */
@@ -27,7 +27,7 @@ enum trace_outcome {
 extern const char *const trace_outcome_names[]; /* NULL-terminated */
 
 /* The result of the pings that accompany a trace by TCP. */
-enum trace_ping { TRACE_PING_UNKNOWN, TRACE_PING_RESPONDS, TRACE_PING_SILENT };
+enum trace_ping : int { TRACE_PING_UNKNOWN, TRACE_PING_RESPONDS, TRACE_PING_SILENT };
 extern const char *const trace_ping_names[]; /* NULL-terminated */
 
 struct trace_hop {
@@ -46,8 +46,8 @@ struct trace {
 	char *error; /* why there is no path, or why it ends early; may be NULL */
 	/* The rest is for a trace by TCP. If it has an error, it was not completed. */
 	int64_t port; /* less than 1: the trace used ICMP */
-	int outcome;  /* enum trace_outcome */
-	int ping;     /* enum trace_ping */
+	enum trace_outcome outcome;
+	enum trace_ping ping;
 };
 
 #endif

@@ -10,7 +10,7 @@
 
 /* The verdict of one check. NONE means that the probe could not check (a reason of class
  * INTERNAL), and never counts as a vote. */
-enum verdict { VERDICT_NONE, VERDICT_UP, VERDICT_WARNING, VERDICT_DOWN };
+enum verdict : int { VERDICT_NONE, VERDICT_UP, VERDICT_WARNING, VERDICT_DOWN };
 extern const char *const verdict_names[]; /* none up warning down */
 
 /* The thresholds of a check. Each is evaluated separately from up and down, and has its own
@@ -23,7 +23,7 @@ enum threshold {
 	THRESHOLD_ADDRESSES, /* some addresses of the name fail */
 	THRESHOLD_COUNT
 };
-enum severity { SEVERITY_NONE, SEVERITY_UNKNOWN, SEVERITY_WARNING, SEVERITY_CRITICAL };
+enum severity : int { SEVERITY_NONE, SEVERITY_UNKNOWN, SEVERITY_WARNING, SEVERITY_CRITICAL };
 extern const char *const severity_names[]; /* none unknown warning critical */
 
 enum monitor_state {
@@ -41,7 +41,7 @@ enum alert_state { ALERT_OPEN, ALERT_ACKNOWLEDGED, ALERT_CLOSED };
 extern const char *const alert_state_names[]; /* open acknowledged closed */
 
 /* The domain within which probes are expected to fail together. Each domain has one seat. */
-enum failure_domain { DOMAIN_REGION, DOMAIN_PROVIDER, DOMAIN_PROBE };
+enum failure_domain : int { DOMAIN_REGION, DOMAIN_PROVIDER, DOMAIN_PROBE };
 extern const char *const failure_domain_names[]; /* region provider probe */
 /* A policy requests a failure domain, or DOMAIN_AUTO: the coarsest one that provides enough
  * seats. */

@@ -175,7 +175,7 @@ struct check {
 
 	/* The worst threshold that was crossed, by check_cross(): the finding of a check that
 	 * succeeds. */
-	int crossed_reason; /* enum reason */
+	enum reason crossed_reason;
 	char *crossed_detail;
 };
 

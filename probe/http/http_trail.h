@@ -8,13 +8,14 @@
 #define QUORATE_PROBE_HTTP_TRAIL_H
 
 #include "quorate/limits.h"
+#include "quorate/monitor.h"
 
 #include <curl/curl.h>
 #include <stdint.h>
 
 struct http_step {
 	uint64_t url, cookies; /* hashes */
-	int method;            /* enum http_method */
+	enum http_method method;
 	bool with_body;
 };
 

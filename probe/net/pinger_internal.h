@@ -15,7 +15,7 @@
 /* Bytes of a packet that are stored in the batch: all of a usual one. */
 #define HEAD_BYTES 64
 
-enum slot_state {
+enum slot_state : uint8_t {
 	SLOT_FREE,
 	SLOT_QUEUED,  /* the packet is in the batch */
 	SLOT_WAITING, /* the packet was sent, and waits for its reply */
@@ -34,7 +34,7 @@ struct ping_slot {
 	uint64_t nonce;
 	uint32_t number, used; /* its index in the table, and how often it was used */
 	uint16_t index;        /* the index that the listener gave it */
-	uint8_t state;         /* enum slot_state */
+	enum slot_state state;
 	bool v6;
 	unsigned char to[16]; /* address that it was sent to */
 };

@@ -20,7 +20,7 @@ struct order_head {
 	int64_t limit_ms;
 };
 
-enum program_end {
+enum program_end : int {
 	PROGRAM_EXITED, /* with the status `number` */
 	PROGRAM_KILLED, /* by the signal `number` */
 	PROGRAM_TIMED_OUT,
@@ -31,7 +31,7 @@ enum program_end {
 
 /* The response. It is followed by the program's standard output, and then its standard error. */
 struct response_head {
-	int32_t end; /* enum program_end */
+	enum program_end end;
 	int32_t number;
 	uint32_t output_bytes, error_bytes;
 };

@@ -15,8 +15,8 @@
 struct anchor {
 	/* The target, at the index of its check's type; the others are NULL. */
 	char *target[CHECK_KIND_COUNT];
-	int family;  /* enum address_family; -1: that of the address, and IPv4 for a name */
-	char *proxy; /* name of a proxy in the same file; NULL: none */
+	enum address_family family; /* -1: that of the address, and IPv4 for a name */
+	char *proxy;                /* name of a proxy in the same file; NULL: none */
 };
 extern const struct schema anchor_schema;
 

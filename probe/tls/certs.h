@@ -57,10 +57,10 @@ struct crl_cache *certs_crls(struct certs *certs);
 struct cert_check {
 	const char *host; /* borrowed: the expected name or literal address (brackets allowed) */
 	bool verify;      /* false: only record the details, never fail */
-	const char *identity;    /* borrowed: a client certificate with its key (PEM); NULL: none */
-	int oldest_version;      /* enum tls_version: the oldest one that is offered */
-	bool has_version_option; /* the monitor's type has expect.tls_version, which lowers it */
-	bool post_quantum;       /* the ClientHello is as large as a browser's */
+	const char *identity; /* borrowed: a client certificate with its key (PEM); NULL: none */
+	enum tls_version oldest_version; /* the oldest one that is offered */
+	bool has_version_option;    /* the monitor's type has expect.tls_version, which lowers it */
+	bool post_quantum;          /* the ClientHello is as large as a browser's */
 	const struct strings *alpn; /* borrowed: request.alpn; NULL: none */
 	/* If set, a rejected certificate does not abort the handshake, so that the session can
 	 * be closed cleanly. The caller must call cert_check_rejects() after each step. The

@@ -59,7 +59,7 @@ struct browser_action {
 	struct strings contains, visible, not_contains;
 };
 
-enum browser_picture_wish { PICTURE_NEVER, PICTURE_OF_FAILURE, PICTURE_ALWAYS };
+enum browser_picture_wish : int { PICTURE_NEVER, PICTURE_OF_FAILURE, PICTURE_ALWAYS };
 
 struct browser_order {
 	struct list actions; /* of struct browser_action; the first has a URL */
@@ -70,7 +70,7 @@ struct browser_order {
 	struct strings credential_hosts;
 	struct list headers;  /* of struct browser_header */
 	bool allow_downgrade; /* the visit continues on http, without the headers */
-	int picture;          /* enum browser_picture_wish */
+	enum browser_picture_wish picture;
 };
 
 struct browser_ready {
@@ -84,7 +84,7 @@ struct browser_connect {
 	int64_t port;
 };
 
-enum browser_end {
+enum browser_end : int {
 	BROWSER_END_DONE,
 	/* The detail is the browser's error, such as net::ERR_CERT_DATE_INVALID. */
 	BROWSER_END_NOT_LOADED,
@@ -98,7 +98,7 @@ enum browser_end {
 	BROWSER_END_BROKEN /* the browser did not start, or has failed */
 };
 
-enum browser_cause {
+enum browser_cause : int {
 	BROWSER_CAUSE_NONE,
 	BROWSER_CAUSE_CHALLENGE, /* with BROWSER_END_STATUS */
 	BROWSER_CAUSE_DOWNGRADE  /* with BROWSER_END_NOT_LOADED */
@@ -114,8 +114,8 @@ struct browser_request {
 };
 
 struct browser_outcome {
-	int end;   /* enum browser_end */
-	int cause; /* enum browser_cause */
+	enum browser_end end;
+	enum browser_cause cause;
 	char *detail;
 	char *exception;      /* that a script of the page did not catch */
 	struct list actions;  /* of struct browser_request: those that were begun */

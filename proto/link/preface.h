@@ -22,7 +22,7 @@
 #define PREFACE_STANDBY   "standby"   /* an error code: this coordinator is not the active one */
 #define PREFACE_ALPN      "quorate/1" /* names the link in the TLS handshake; without it: the API */
 
-enum preface_stream {
+enum preface_stream : int {
 	PREFACE_REPORT = LINK_REPORT,
 	PREFACE_ORDERS = LINK_ORDERS,
 	PREFACE_DOCTOR = LINK_STREAM_COUNT,
@@ -32,7 +32,7 @@ enum preface_stream {
 
 struct preface {
 	int64_t version;
-	int stream; /* enum preface_stream */
+	enum preface_stream stream;
 	char *probe;
 	char *token;  /* secret: never logged */
 	char *client; /* of PREFACE_API: the address of the client */

@@ -20,7 +20,7 @@ static bool is_mysql_greeting(const uint8_t *in, size_t n)
 static const struct {
 	const char *greeting;                        /* the first bytes from the server */
 	bool (*greets)(const uint8_t *in, size_t n); /* instead of `greeting` */
-	int starttls;                                /* enum starttls_protocol; -1: none */
+	enum starttls_protocol starttls; /* -1: none */
 	uint16_t ports[PORTS_MAX];
 	/* Here the service tolerates the goodbye of probe/dialogue/goodbye.c, which also works
 	 * through a TCP proxy. On all other ports, a plain check stays half-open. */

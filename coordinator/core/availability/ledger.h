@@ -14,7 +14,7 @@
 #include <stdint.h>
 
 /* These values are stored, so they must not change. */
-enum ledger_state {
+enum ledger_state : int {
 	LEDGER_NOT_WATCHED,
 	LEDGER_UP,
 	LEDGER_DEGRADED,

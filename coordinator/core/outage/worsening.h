@@ -17,6 +17,8 @@
 #ifndef QUORATE_CORE_WORSENING_H
 #define QUORATE_CORE_WORSENING_H
 
+#include "quorate/reason.h"
+
 #include <stdint.h>
 
 /* Part of struct watch_notes. A time of 0 means none. */
@@ -24,7 +26,7 @@ struct worsening {
 	int64_t severe_since_ms; /* since when the outage is worse than its alert says */
 	/* When the last announced outage ended; reset with the outage clock. */
 	int64_t recovered_at_ms;
-	int reason;               /* enum reason at the start of the outage, or after a ban ended */
+	enum reason reason;       /* at the start of the outage, or after a ban ended */
 	bool is_blocked;          /* the target bans all seats that vote */
 	bool is_ban, is_disputed; /* what the alert last reported about the outage */
 	bool is_announced;        /* the flapping alert has announced the present outage */

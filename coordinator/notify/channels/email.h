@@ -6,6 +6,7 @@
 #include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/channel_secret.h"
 #include "coordinator/notify/channels/oauth.h"
+#include "coordinator/notify/channels/submission.h"
 
 struct email_options {
 	struct strings email; /* the recipients */
@@ -14,7 +15,7 @@ struct email_options {
 	int tls;      /* of email_tls_names */
 	char *user;
 	struct channel_secret password;
-	int auth; /* enum submission_auth */
+	enum submission_auth auth;
 	struct oauth_options oauth;
 	char *ca_file; /* trusted instead of the system's CAs; NULL: use the system's */
 	int64_t subscribers_a_day;

@@ -7,7 +7,7 @@
 
 #include <jansson.h>
 
-enum webhook_format {
+enum webhook_format : int {
 	FORMAT_STANDARD,     /* the message as Standard Webhooks have it */
 	FORMAT_CLOUDEVENTS,  /* CloudEvents 1.0, structured */
 	FORMAT_ALERTMANAGER, /* as Alertmanager sends to its webhooks, version 4 */

@@ -11,11 +11,11 @@
 
 #define OAUTH_SECRET_MAX_BYTES 8191
 
-enum oauth_provider { OAUTH_NONE, OAUTH_MICROSOFT, OAUTH_GOOGLE };
+enum oauth_provider : int { OAUTH_NONE, OAUTH_MICROSOFT, OAUTH_GOOGLE };
 extern const char *const oauth_provider_names[];
 
 struct oauth_options {
-	int provider; /* enum oauth_provider */
+	enum oauth_provider provider;
 	char *tenant, *client_id, *service_account;
 	struct channel_secret client_secret, refresh_token, private_key;
 	char *auth_url; /* NULL: that of the provider */

@@ -8,7 +8,7 @@
 struct pager_options {
 	char *key; /* SECRET: of an integration of PagerDuty */
 	char *url;
-	int incidents; /* enum pager_incidents */
+	enum pager_incidents incidents;
 	struct notification_style style;
 };
 

@@ -15,7 +15,7 @@
 #include "coordinator/messages/notification.h"
 #include "coordinator/notify/channels/post.h"
 
-enum pager_incidents { INCIDENTS_PER_ALERT, INCIDENTS_PER_CAUSE };
+enum pager_incidents : int { INCIDENTS_PER_ALERT, INCIDENTS_PER_CAUSE };
 extern const char *const paging_incidents_names[]; /* NULL-terminated */
 
 enum page_action { PAGE_TRIGGER, PAGE_ACKNOWLEDGE, PAGE_RESOLVE, PAGE_NONE };

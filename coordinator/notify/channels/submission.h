@@ -10,7 +10,7 @@
 #include "coordinator/notify/channels/recipients.h"
 
 /* The SASL mechanism for a password. */
-enum submission_auth {
+enum submission_auth : int {
 	AUTH_AUTO,
 	AUTH_PLAIN,
 	AUTH_LOGIN,

@@ -7,10 +7,10 @@
 #include "coordinator/notify/channels/paging.h"
 
 struct webhook_options {
-	char *webhook;        /* http:// or https:// URL */
-	char *secret;         /* "whsec_…"; SECRET; NULL: see secret_file */
-	char *secret_file;    /* or read from this 0600 file; NULL, too: messages are not signed */
-	int format;           /* enum webhook_format */
+	char *webhook;     /* http:// or https:// URL */
+	char *secret;      /* "whsec_…"; SECRET; NULL: see secret_file */
+	char *secret_file; /* or read from this 0600 file; NULL, too: messages are not signed */
+	enum webhook_format format;
 	json_t *body;         /* a custom body (own_request.h); NULL: the format's body */
 	struct pairs headers; /* custom headers; SECRET */
 	int method;           /* of webhook_methods */
@@ -18,9 +18,9 @@ struct webhook_options {
 	struct webhook_actions {
 		char *name[PAGE_NONE]; /* by enum page_action; all NULL: the usual names */
 	} actions;
-	int incidents; /* enum pager_incidents */
-	int language;  /* enum notification_language */
-	int audience;  /* enum notification_audience */
+	enum pager_incidents incidents;
+	enum notification_language language;
+	enum notification_audience audience;
 };
 
 extern const struct channel_type webhook_channel;

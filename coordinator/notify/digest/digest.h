@@ -24,9 +24,9 @@ struct digest_facts {
 	bool is_outage, lacks_votes; /* see messages/cause.h */
 	char *host;                  /* the same; NULL: it has none */
 	bool acknowledged;
-	bool withdrawn;       /* the alert has closed without a recovery */
-	bool brief;           /* the closing stands for the opening, too */
-	int severity;         /* enum severity */
+	bool withdrawn; /* the alert has closed without a recovery */
+	bool brief;     /* the closing stands for the opening, too */
+	enum severity severity;
 	bool became_critical; /* the message reports that change */
 	bool works_again;     /* the monitor of a flapping alert does */
 	/* Of the certificate of an alert that is not closed; "": it has none. */

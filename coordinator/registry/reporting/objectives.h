@@ -7,7 +7,7 @@
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/object.h"
 
-enum objective_range { RANGE_MONTH, RANGE_28_DAYS, RANGE_30_DAYS };
+enum objective_range : int { RANGE_MONTH, RANGE_28_DAYS, RANGE_30_DAYS };
 extern const char *const objective_range_names[]; /* month 28d 30d */
 
 struct objective {
@@ -16,8 +16,8 @@ struct objective {
 	char *title;           /* NULL: none */
 	struct coverage about; /* always has an organization */
 	double target;         /* percent; see objective_target() */
-	int period;            /* enum objective_range */
-	char *source;          /* see SOURCE_FIELD() */
+	enum objective_range period;
+	char *source; /* see SOURCE_FIELD() */
 };
 extern const struct schema objective_schema;
 

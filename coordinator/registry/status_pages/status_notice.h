@@ -28,14 +28,14 @@ enum status_stage {
 	STAGE_COUNT
 };
 extern const char *const status_stage_names[];
-enum status_format { STATUS_FORMAT_TEXT, STATUS_FORMAT_MARKDOWN };
+enum status_format : int { STATUS_FORMAT_TEXT, STATUS_FORMAT_MARKDOWN };
 
 /* An update of a notice. */
 struct status_text {
 	int64_t at_wall_ms;
 	char *text;
-	int stage;              /* as it was given; read it with status_text_stage() */
-	int format;             /* enum status_format */
+	int stage; /* as it was given; read it with status_text_stage() */
+	enum status_format format;
 	int64_t edited_wall_ms; /* UNSET: it was never edited */
 	char *html;             /* in responses of the API only */
 };

@@ -25,12 +25,12 @@
 
 struct since_lookup {
 	struct span_filter filter; /* its range ends at the restart */
-	int state;                 /* enum ledger_state */
-	int64_t changed_wall_ms;   /* the monitor's state_since_wall_ms when the lookup began */
-	int64_t from_s, to_s;      /* the latest run of spans in that state; 0: there is none */
-	bool saw_other_state;      /* a span in another state was read */
-	int64_t recovered_s;       /* the end of the last outage; 0: it lasts, or there was none */
-	bool was_down;             /* the last span that was read is an outage */
+	enum ledger_state state;
+	int64_t changed_wall_ms; /* the monitor's state_since_wall_ms when the lookup began */
+	int64_t from_s, to_s;    /* the latest run of spans in that state; 0: there is none */
+	bool saw_other_state;    /* a span in another state was read */
+	int64_t recovered_s;     /* the end of the last outage; 0: it lasts, or there was none */
+	bool was_down;           /* the last span that was read is an outage */
 	struct since_lookup *prev, *next;
 };
 
