@@ -138,7 +138,11 @@ $(BUILD)/obj/%.o: %.c $(BUILD)/.flags
 	$(if $(PROGRESS),@echo "  CC    $<")
 	$(Q)$(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) -MMD -MP -c -o $@ $<
 
-$(call obj,proto/base/version.c): $(BUILD)/.version
+# Each program links version.c, and so has this object.
+$(BUILD)/leak_roots.o: tests/shared/leak_roots.c $(BUILD)/.flags
+	$(Q)$(CC) $(ALL_CFLAGS) -c -o $@ $<
+
+$(call obj,proto/base/version.c): $(BUILD)/.version | $(if $(filter address,$(SANITIZE)),$(BUILD)/leak_roots.o)
 $(call obj,proto/base/version.c): OWN_CFLAGS = -DQUORATE_BUILD='"$(VERSION)"'
 # PostgreSQL's library is loaded when it is needed, and never linked: only its headers are used.
 $(BUILD)/obj/coordinator/store/postgres/%.o: OWN_CFLAGS = $(LIBPQ_CFLAGS)
@@ -147,7 +151,9 @@ $(call lib,$(PARTS)): $(BUILD)/lib%.a: $$(call obj,$$(SRC_$$*))
 	$(Q)rm -f $@; ar rcs $@ $^
 
 # The sanitizers' tables hold most of a program's addresses, which a position-independent program relocates at each start.
-link = $(Q)$(if $(PROGRESS),echo "  LINK  $@";)mkdir -p $(@D); $(CC) $(or $(2),$(if $(LIGHT),-no-pie,-pie)) $(ALL_LDFLAGS) -o $@ $(1) $(PKG_LIBS) -lresolv -lpthread -lm
+LEAK_ROOTS := $(if $(filter address,$(SANITIZE)),$(BUILD)/leak_roots.o)
+link = $(Q)$(if $(PROGRESS),echo "  LINK  $@";)mkdir -p $(@D); $(CC) $(or $(2),$(if $(LIGHT),-no-pie,-pie)) $(ALL_LDFLAGS) -o $@ $(1) \
+	$(if $(2),,$(LEAK_ROOTS)) $(PKG_LIBS) -lresolv -lpthread -lm
 $(BUILD)/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)) $(call lib,coordinator core proto) $(BUILD)/.web
 	$(call link,$(filter %.o %.a,$^))
 $(BUILD)/quorate-probe: $(call obj,probe/main.c) $(call lib,probe proto)

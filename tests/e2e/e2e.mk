@@ -26,6 +26,10 @@ $(BUILD)/tests/e2e/quorate-coordinator: $(call obj,coordinator/main.c tests/e2e/
 $(BUILD)/tests/e2e/decode_results: $(BUILD)/obj/tests/e2e/decode_results.o $(call lib,proto)
 	$(call link,$^)
 
+# It is preloaded into programs with and without sanitizers. In Python, it must use its own clock_gettime().
+build/virtual-clock.so: $(wildcard tests/e2e/clock/*.[ch]) | build/deps/build
+	$(Q)$(CC) -std=c23 -D_GNU_SOURCE -U_FORTIFY_SOURCE -I. $(WARN) -O2 -fPIC -shared -Wl,-Bsymbolic -o $@ $(filter %.c,$^)
+
 http3-libraries:
 	$(Q)SYSROOT_NAME=http3 SYSROOT_SUITE=trixie sh packaging/debian/sysroot.sh $$(dpkg --print-architecture) \
 		$(addsuffix /trixie-backports,libcurl4t64 libngtcp2-16 libnghttp3-9) nginx libasan8 libubsan1

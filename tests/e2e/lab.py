@@ -22,6 +22,8 @@ import tempfile
 import time
 from typing import TYPE_CHECKING
 
+import clock
+
 if TYPE_CHECKING:
     from kit.contract import Watcher
 
@@ -33,8 +35,16 @@ BUILD = os.path.join(ROOT, os.environ.get("BUILD", "build"))
 PEERS = os.path.join(ROOT, "build/peers/bin")
 SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 WAIT_S = 60.0  # a wait only ends what hangs, however busy the machine is
+VIRTUAL_WAIT_S = 1200.0  # the same on the virtual clock, where an outage may take eight minutes to page
 BOUND = "    bound: "  # begins the line of a Lab.bound()
 REGIONS = {"tokyo": "ap-northeast-1", "frankfurt": "eu-central-1", "virginia": "us-east-1"}
+
+
+class Pace:
+    """How time passes for the test of this process."""
+
+    is_virtual = False
+    has_defaults = False  # monitors are checked once a minute, and pages wait
 
 
 class Failure(Exception):
@@ -81,9 +91,17 @@ def choose_seed() -> int:
     return seed
 
 
+def pause(waited_s: float) -> None:
+    """Between two looks at a condition. Asking costs more than what the tests wait for, so it gets rarer."""
+    if Pace.is_virtual:
+        time.sleep(min(5 if Pace.has_defaults else 0.5, 0.05 + waited_s / 2))
+    else:
+        time.sleep(min(0.1, 0.02 + waited_s / 50))
+
+
 def wait_for(condition, what, timeout=10.0, asserts=True):
     """Polls CONDITION until it is true and returns its value; fails with WHAT and its last value after patient(TIMEOUT) seconds."""
-    timeout = patient(timeout)
+    timeout = max(timeout, VIRTUAL_WAIT_S) if Pace.has_defaults else patient(timeout)
     began = time.monotonic()
     deadline = began + timeout
     while True:
@@ -93,16 +111,15 @@ def wait_for(condition, what, timeout=10.0, asserts=True):
             return value
         if time.monotonic() >= deadline:
             raise Failure(f"waited {timeout:g} s for {what}; last seen: {value!r}")
-        # Asking costs more than what the tests wait for, so it gets rarer: after four seconds ten times a second.
-        time.sleep(min(0.1, 0.02 + (time.monotonic() - began) / 50))
+        pause(time.monotonic() - began)
 
 
 def stays(condition, what, seconds):
     """CONDITION has to hold all the time for SECONDS."""
-    deadline = time.monotonic() + seconds
-    while time.monotonic() < deadline:
+    began = time.monotonic()
+    while time.monotonic() < began + seconds:
         check(condition(), what)
-        time.sleep(0.05)
+        pause(time.monotonic() - began)
 
 
 used_ports = set()
@@ -271,6 +288,7 @@ class Api:
     def call(self, method, path, body=None, raw=None, headers=None, key="own", timeout=WAIT_S):
         """BODY goes as JSON, RAW as it is. KEY "own": the client's, None: none. Never raises for a status."""
         data = raw if raw is not None else None if body is None else json.dumps(body).encode()
+        clock.tick()
         key = self.key if key == "own" else key
         send = {"Content-Type": "application/json"} if data is not None else {}
         if key:
@@ -334,7 +352,7 @@ class Coordinator(Child):
             "link": {"report": f"tcp://127.0.0.1:{self.report_port}", "orders": f"tcp://127.0.0.1:{self.orders_port}"},
             "api": {"listen": f"127.0.0.1:{self.port}", "socket": os.path.join(self.dir, "api.sock")},
             "url": f"http://127.0.0.1:{self.port}", "channels": list(channels), "per_target": 100000,
-            "wake_after": "0s", **conf,  # a test cannot wait two minutes for a page
+            **({} if Pace.has_defaults else {"wake_after": "0s"}), **conf,
         }
         self.configure()
         super().__init__(lab, name, [os.path.join(BUILD, "quorate-coordinator"), "-c", self.path], prefix=prefix)
@@ -440,6 +458,15 @@ class Lab:
     def file(self, *parts):
         return os.path.join(self.dir, *parts)
 
+    def declare(self, needs: tuple[str, ...]) -> None:
+        """Takes note of the NEEDS of the test, and starts the virtual clock if that is one."""
+        self.needs = needs
+        Pace.is_virtual = "virtual" in needs and not judges_times()
+        Pace.has_defaults = Pace.is_virtual and "fast" not in needs
+        if Pace.is_virtual:
+            self.env.update(clock.start(ROOT, self.dir))
+            self.env["ASAN_OPTIONS"] += ":verify_asan_link_order=0"
+
     def declares(self, need: str) -> None:
         """Fails in a test that uses something without having declared the NEED for it."""
         if self.needs is not None and need not in self.needs:
@@ -481,19 +508,22 @@ class Lab:
                  f"{', '.join(sorted(names))} to be connected", timeout)
 
     def monitor(self, coordinator, name, type, target, **more):
-        """Registers a fast monitor; its id."""
+        """Registers a monitor; its id. It is a fast one, unless the test has the defaults."""
         seats = {"seats": 3} if len(coordinator.api.items("/api/v1/probes")) >= 3 else {}  # as many as there are
-        body = {"name": name, "type": type, "target": target, "interval": "1s", "timeout": "1s",
-                "quorum": {**seats, "rounds": 2, "gap": "500ms"}, "alert": {"flapping": {"changes": 0}}, **more}  # many outages in a minute
+        period = "1s" if Pace.is_virtual or judges_times() else "3s"  # a busy machine can delay a response by a second
+        fast = {"interval": period, "timeout": period, "quorum": {**seats, "rounds": 2, "gap": "500ms"},
+                "alert": {"flapping": {"changes": 0}}}  # many outages in a minute
+        body = {"name": name, "type": type, "target": target, **({"quorum": seats} if Pace.has_defaults else fast), **more}
         return coordinator.api.must("POST", "/api/v1/monitors", body)["id"]
 
     def wait_state(self, coordinator, monitor, state, timeout=20):
         wait_for(lambda: coordinator.state(monitor) == state or None, f"monitor {monitor} to be {state}", timeout)
         # A quorum makes it up before the last seat has reached the target. A fault that the test begins then would leave that seat unproven.
         # The wait is no assertion, because some tests have a seat that never votes.
-        deadline = time.monotonic() + 5
-        while state == "up" and time.monotonic() < deadline and any(v["fate"] == "absent" for v in coordinator.explain(monitor).get("votes") or []):
-            time.sleep(0.05)
+        began = time.monotonic()
+        while (state == "up" and time.monotonic() < began + (65 if Pace.has_defaults else 5)
+               and any(v["fate"] == "absent" for v in coordinator.explain(monitor).get("votes") or [])):
+            pause(time.monotonic() - began)
 
     def wait_all_votes(self, coordinator: Coordinator, monitor: str, timeout: float = 20) -> None:
         """Until the vote of every seat counts. A monitor is "up" earlier than that, as soon as a quorum says so."""

@@ -88,6 +88,8 @@ NEEDS = {
     "next": built("a coordinator with the stored fields of a later release", "tests/e2e/quorate-coordinator"),
     "decoder": built("the coordinator's decoder of results", "tests/e2e/decode_results"),
     "played_probes": built("the benchmark's simulated probes", "tests/bench/played_probes", "tests/bench/turns.so"),
+    "virtual": Need("the virtual clock", "build/virtual-clock.so", "build/virtual-clock.so"),
+    "fast": Need("a check each second and no wait for a page, in place of the product's defaults, on the virtual clock"),
     # These only choose sets.
     "idle": Need("an idle machine to judge its Lab.bound() calls: it is in SET=bounds as well"),
     "e2e": Need("to be in SET=e2e, although it also needs what the services have"),
@@ -134,7 +136,7 @@ def needs(*names: str, check: bool = False, seconds: float = 0, limit: float = L
         unknown = [name for name in names if name not in NEEDS]
         if unknown:
             raise SystemExit(f"{test.__module__}.py: {test.__name__}: unknown need {unknown[0]!r}; accepted: {', '.join(NEEDS)}")
-        beyond_check = [name for name in names if name != "idle"]  # a bound is only recorded there
+        beyond_check = [name for name in names if name not in ("idle", "virtual", "fast")]  # a bound is only recorded there
         if check and beyond_check:
             raise SystemExit(f"{test.__module__}.py: {test.__name__}: a test of `make check` cannot need {beyond_check[0]!r}")
         setattr(test, "declared", Declaration(names, check, seconds, limit))

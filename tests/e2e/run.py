@@ -103,7 +103,7 @@ def run_here(file, name):
             raise Skip(f"needs {'; '.join(missing)}")
         fail_after(declared(test).limit)
         with Lab() as lab:
-            lab.needs = declared(test).needs
+            lab.declare(declared(test).needs)
             test(lab)
     except Skip as e:
         print(f"    {e}")

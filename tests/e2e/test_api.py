@@ -186,7 +186,7 @@ def test_hostile_http(lab):
     check(coordinator.alive(), "the coordinator runs")
 
 
-@needs(check=True, seconds=35)
+@needs("virtual", check=True)
 def test_stream_resumes(lab):
     """A follower that comes back with Last-Event-ID misses nothing and sees nothing twice, also over a kill -9."""
     site = Site(lab)
@@ -219,7 +219,7 @@ def test_stream_resumes(lab):
         check(answer is None or answer.status in (400, 422), f"Last-Event-ID {last}: {answer}")
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_stream_survives_slow_readers(lab):
     """Fifty followers that never read do not disturb the others."""
     site = Site(lab)

@@ -88,7 +88,7 @@ def test_kill_9_long(lab):
     kill_rounds(lab, 50)
 
 
-@needs(check=True, seconds=35)
+@needs("virtual", check=True)
 def test_receiver_away(lab):
     """A webhook that failed before a kill -9 arrives after it, with the same id."""
     receiver = Receiver(lab)
@@ -118,7 +118,7 @@ def test_receiver_away(lab):
     equal([m.type for m in receiver.messages()], ["alert.opened", "alert.closed"], "all messages, each once")
 
 
-@needs("netns", "slow", seconds=45)
+@needs("netns", "virtual", "fast")
 def test_disk_full(lab):
     """With a full disk verdicts, webhooks and the stream go on and the operator is told; with room again all is stored."""
     folder = small_disk(lab, 16)
@@ -172,7 +172,7 @@ def test_disk_full(lab):
     stays(lambda: not receiver.problems, "signatures", 0.1)
 
 
-@needs("netns", "slow", seconds=60)
+@needs("netns", "virtual")
 def test_disk_ladder(lab):
     """A disk that fills up: a warning below 15 % free, few results stay; below 3 % they go, none are written, and votes count on."""
     folder = small_disk(lab, 64)

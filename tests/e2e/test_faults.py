@@ -96,7 +96,7 @@ def test_two_of_three_cut_long(lab):
     stays(lambda: not system.coordinator.alerts(kind="down"), "no DOWN", 60)
 
 
-@needs(seconds=25)
+@needs("virtual", "fast")
 def test_nonsense(lab):
     """Garbage on the link's ports, and a probe with a wrong token: refused and counted, nobody else notices."""
     import socket
@@ -117,7 +117,7 @@ def test_nonsense(lab):
     equal([p["standing"] for p in c.api.items("/api/v1/probes") if p["name"] == "mallory-1"], ["never-seen"], "a probe with a wrong token")
 
 
-@needs("idle", "slow", seconds=20)
+@needs("idle", "slow", "virtual", "fast", seconds=22)
 def test_mass_outage(lab):
     """Sixty monitors of one site go down at once: the first are confirmed by bursts, then the site's budget is used up and
     scheduled checks decide; so many at once are looked at once more. Each is told once, each recovery too."""

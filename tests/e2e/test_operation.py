@@ -115,7 +115,7 @@ def test_reconnect(lab):
     equal(coordinator.alerts(), [], "alerts")
 
 
-@needs(check=True, seconds=30)
+@needs("virtual", check=True)
 def test_sighup(lab):
     """SIGHUP: a new channel gets the next alert; a wrong file changes nothing, and the log says where it is wrong."""
     first, second = Receiver(lab, "first"), Receiver(lab, "second")
@@ -286,7 +286,7 @@ monitors:
     equal({m["interval"] for m in coordinator.api.items("/api/v1/monitors?effective=true")}, {"1m"}, "intervals")
 
 
-@needs(seconds=30)
+@needs("virtual")
 def test_cli(lab):
     """The command line against a live system: add, list, show, explain, status, follow, delete; exit codes."""
     site = Site(lab)

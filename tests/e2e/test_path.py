@@ -158,7 +158,7 @@ def test_check_proxy(lab):
     ]).start(("127.0.0.1", port), ("127.0.0.1", by))
     coordinator = lab.coordinator().start()
     lab.trio(coordinator)
-    monitor = {"name": "inner", "type": "http", "target": f"http://127.0.0.1:{port}/", "interval": "1s", "timeout": "1s",
+    monitor = {"name": "inner", "type": "http", "target": f"http://127.0.0.1:{port}/", "interval": "3s", "timeout": "3s",
                "request": {"proxy": "dmz"}, "expect": {"headers": [{"name": "X-By", "equals": "proxy"}]}}
     refused = coordinator.api.call("POST", "/api/v1/monitors", monitor)
     equal(refused.status, 422, f"a proxy that nobody knows: {refused}")

@@ -402,7 +402,8 @@ static void short_forms_stand_alone(void **state UNUSED)
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		for (int k = 0; k < 2 * NOTIFICATION_LANGUAGES; k++) {
 			struct notification_style style = {.language = k / 2, .audience = k % 2};
-			if (style.audience == CUSTOMER && strcmp(table[i].body, PROBE_REMOVED) == 0)
+			if (style.audience == NOTIFICATION_FOR_CUSTOMERS &&
+				strcmp(table[i].body, PROBE_REMOVED) == 0)
 				continue;
 			struct notification *b = notification_new(table[i].body, &style);
 			b->worded_wall_ms = b->wall_ms;

@@ -46,7 +46,7 @@ def wait_closed(c, kind, subject, expected):
     equal(wait_for(reasons, f"the alerts of {sorted(expected)} to close", 90), expected, "why they closed")
 
 
-@needs("slow", seconds=40)
+@needs("virtual")
 def test_objective_needs_downtime(lab):
     """Monitors that are no longer checked keep their share of the budget, and a budget that shrinks with time opens no alert."""
     clock = noon_of(lab, datetime.date(2027, 1, 31))
@@ -75,7 +75,7 @@ def test_objective_needs_downtime(lab):
     equal(c.alerts(kind="objective", state="any"), [], "alerts without new downtime")
 
 
-@needs("slow", seconds=40)
+@needs("virtual")
 def test_objective_endings(lab):
     """An edit, an exclusion, more monitors, a new month and a pause during the outage are no recovery."""
     clock = noon_of(lab, datetime.date(2027, 1, 28))
@@ -102,7 +102,7 @@ def test_objective_endings(lab):
                                               "paused": "a monitor was paused, changed or removed while it was down"})
 
 
-@needs("slow", seconds=60)
+@needs("virtual")
 def test_forecast_endings(lab):
     """A forecast has the memo. It ends as good news only if the threshold will not be reached after all."""
     receiver, clock = Receiver(lab), noon_of(lab, datetime.date(2027, 1, 15))
@@ -144,7 +144,7 @@ def test_forecast_endings(lab):
     wait_closed(c, "forecast", "monitor", {"monthly": "a new month has begun"})
 
 
-@needs(seconds=30)
+@needs("virtual")
 def test_partial_recovery(lab):
     """The name leads each region to a server of its own. Two of the three come back, and the message names the third."""
     receiver, port = Receiver(lab), free_port()

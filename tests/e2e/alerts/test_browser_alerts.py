@@ -14,7 +14,7 @@ from needs import needs
 from peers import Receiver
 
 
-@needs(seconds=35)
+@needs("virtual")
 def test_browser_picture(lab: Lab) -> None:
     """The alert is sent before its screenshot exists. Only a JPEG from a probe that was asked is kept, and only its organization gets it."""
     chat = Receiver(lab, "chat")
@@ -119,7 +119,7 @@ def test_browser_capacity(lab: Lab) -> None:
     check("browser checks per minute; its quota is 1" in over.body.decode(), f"the quota: {over}")
 
 
-@needs(seconds=5)
+@needs("virtual")
 def test_browser_capacity_warning(lab: Lab) -> None:
     """A monitor that lacks seats for want of room gets a warning, also if the other monitors of its file take the room."""
     c = lab.coordinator().start()

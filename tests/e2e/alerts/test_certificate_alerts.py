@@ -20,7 +20,7 @@ def start(lab: Lab, hook: Receiver, chat: Receiver) -> tuple[Coordinator, list[F
     return c, fronts
 
 
-@needs(seconds=30)
+@needs("virtual", seconds=14)
 def test_certificate_in_one_region(lab: Lab) -> None:
     """One seat's sighting warns, a second seat makes it critical, and a partial renewal leaves it open; each across a restart."""
     hook, chat = Receiver(lab), Receiver(lab, "chat")
@@ -60,7 +60,7 @@ def test_certificate_in_one_region(lab: Lab) -> None:
         front.shutdown()
 
 
-@needs(seconds=15)
+@needs("virtual", seconds=6)
 def test_certificate_check_now(lab: Lab) -> None:
     """`monitor check` closes the alert of a renewed certificate long before the next scheduled check."""
     hook = Receiver(lab)

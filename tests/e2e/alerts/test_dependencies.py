@@ -7,7 +7,7 @@ from peers import Receiver, Site
 FAST = {"timeout": "100ms", "quorum": {"seats": 3, "rounds": 1}}
 
 
-@needs(seconds=30)
+@needs("virtual")
 def test_parents(lab):
     """What is behind a router that is down opens no alert, also over kill -9; reminders come; when the router is back, what is still down does."""
     receiver = Receiver(lab)

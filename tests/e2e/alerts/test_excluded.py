@@ -7,7 +7,7 @@ from needs import needs
 from peers import Taker
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_excluded_resolver(lab: Lab) -> None:
     """A probe whose name server is silent is excluded, although its checks of addresses still count."""
     coordinator = lab.coordinator().start()

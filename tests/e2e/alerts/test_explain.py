@@ -9,7 +9,7 @@ from peers import Receiver, Site
 FAST = {"timeout": "100ms", "quorum": {"seats": 3, "rounds": 1}}
 
 
-@needs(check=True, seconds=5)
+@needs("virtual", check=True)
 def test_explain(lab):
     """A monitor up, down and up again: what would change it; its alert is explained while open and, after a restart, once closed; a customer meets no probe."""
     receiver = Receiver(lab)

@@ -18,7 +18,7 @@ def start_balancer(lab: Lab) -> str:
     return f"http://127.0.0.1:{front[1]}/"
 
 
-@needs(seconds=60)
+@needs("virtual")
 def test_one_of_two_back_ends(lab: Lab) -> None:
     """One broken back end behind a round-robin balancer informs by default, also across a restart."""
     hook = Receiver(lab)

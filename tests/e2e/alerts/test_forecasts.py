@@ -15,7 +15,7 @@ alert: {forecast: {within: 14d, value: month, unit: B}}
 """
 
 
-@needs(seconds=60)
+@needs("virtual")
 def test_forecasts(lab: Lab) -> None:
     """Traffic counted over a month: rehearsed first, then an alert says on which day it reaches the limit; the URL has today's date."""
     today = datetime.date(2027, 1, 15)

@@ -127,7 +127,7 @@ def test_job_with_sign_on(lab: Lab) -> None:
     lab.wait_state(c, "backup", "up")
 
 
-@needs(seconds=90)
+@needs("virtual")
 def test_job_is_missing(lab: Lab) -> None:
     """A job that does not report, or does not end, raises an alert; not during maintenance or a pause. A report that was due while the coordinator was away is excused."""
     c = start(lab)
@@ -224,7 +224,7 @@ def test_job_printed_command(lab: Lab) -> None:
     equal(run(shown.decode()), 0, "the command of monitor heartbeat on a terminal")
 
 
-@needs(seconds=40)
+@needs("virtual")
 def test_job_is_owed(lab: Lab) -> None:
     """A report that was due while the coordinator ran is not forgiven by restarts within its grace time."""
     c = start(lab)
@@ -252,7 +252,7 @@ def test_job_script_fails_over(lab: Lab) -> None:
     equal((job["exit_status"], job["ran_ms"] is not None), (3, True), "its start and its end have arrived")
 
 
-@needs(seconds=30)
+@needs("virtual")
 def test_job_closed_by_hand(lab: Lab) -> None:
     """Closing an alert covers one failure. The next failed, missed or unfinished run opens a new alert, also after a restart."""
     c = start(lab)

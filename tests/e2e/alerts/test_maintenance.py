@@ -9,7 +9,7 @@ from peers import Receiver, Site
 FAST = {"timeout": "100ms", "quorum": {"seats": 3, "rounds": 1}}
 
 
-@needs(seconds=45)
+@needs("virtual", seconds=6)
 def test_maintenance(lab):
     """What begins in a window and lasts is told at its end, what ends inside is nobody's, what was open before closes inside; over kill -9."""
     receiver = Receiver(lab)

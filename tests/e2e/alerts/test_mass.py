@@ -8,7 +8,7 @@ from peers import Receiver, Site
 N = 30
 
 
-@needs("idle", "slow", seconds=40)
+@needs("idle", "slow", "virtual", "fast", seconds=14)
 def test_mass_grouped(lab):
     """Thirty monitors flip at once: the channel for people gets one message that names them, the other each alert; a kill -9
     before the message is sent loses none and repeats none; their return is told as one, too."""
@@ -70,7 +70,7 @@ def names_in(receiver: Receiver) -> list[str]:
     return sorted(single + [a["monitor"]["name"] for d in receiver.messages(type="alerts.digest") for a in d.json["data"]["alerts"]])
 
 
-@needs(seconds=60)
+@needs("virtual", seconds=7)
 def test_mass_digest(lab: Lab) -> None:
     """Monitors that are down when they are registered: people get the first alert at once and the others as one message, and a program
     gets each. Channels of organizations do the same. The link of the message leads to the whole list."""

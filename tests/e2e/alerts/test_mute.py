@@ -13,7 +13,7 @@ from needs import needs
 from peers import Receiver, Site
 
 
-@needs(seconds=40)
+@needs("virtual")
 def test_mute(lab: Lab) -> None:
     """A muted outage has its alert, is on the page and in the ledger, and is sent when the mute ends; over kill -9."""
     receiver = Receiver(lab)

@@ -20,7 +20,7 @@ def watch_front(lab: Lab, c: Coordinator, bank: Bank, certificate: str, **more: 
     return front
 
 
-@needs(seconds=12)
+@needs("virtual", seconds=8)
 def test_distant_expiry(lab: Lab) -> None:
     """With default thresholds, a certificate or a domain pages only in its last two days, or the same share of a short lifetime."""
     bank, registry, pager = Bank(lab), Registry(lab), Receiver(lab, "pager")
@@ -46,7 +46,7 @@ def test_distant_expiry(lab: Lab) -> None:
     wait_for(lambda: "shop" in paged(), "the page when the expiry is near", 60)
 
 
-@needs(seconds=12)
+@needs("virtual")
 def test_closed_warning_waits_for_parent(lab: Lab) -> None:
     """A warning that was closed by hand, and becomes critical while a parent is down, returns only after that outage."""
     bank, site, c = Bank(lab), Site(lab), lab.coordinator().start()

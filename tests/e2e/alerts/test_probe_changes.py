@@ -7,7 +7,7 @@ from needs import needs
 from peers import Receiver, Site
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_drain_without_replacement(lab: Lab) -> None:
     """`probe drain` names the monitors that depend on the probe. Those without a probe in service wake nobody."""
     site, pager = Site(lab), Receiver(lab, "pager")
@@ -33,7 +33,7 @@ def test_drain_without_replacement(lab: Lab) -> None:
     wait_for(lambda: any(d.json["payload"]["source"] == "intra" for d in pager.deliveries), "the page when the probe should run", 90)
 
 
-@needs(seconds=5)
+@needs("virtual")
 def test_last_probe(lab: Lab) -> None:
     """Each command that takes away the last probe of a monitor names it. A probe with a replacement costs nothing."""
     rows = [("probe remove spare", None), ("probe drain a", "When it stops"), ("probe revoke b", "Until it joins again"),
@@ -55,7 +55,7 @@ def test_last_probe(lab: Lab) -> None:
               (0, [f"{when}, 1 monitor loses all checks: default/{command[-1]}"] if when else []), command)
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_probe_joins_outage(lab: Lab) -> None:
     """An outage that gets its quorum late keeps its case, its start, its acknowledgement and its incident."""
     site, pager = Site(lab), Receiver(lab, "pager")

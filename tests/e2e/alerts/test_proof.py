@@ -36,7 +36,7 @@ def kinds(coordinator: Coordinator) -> list[str]:
     return sorted(a["kind"] for a in coordinator.alerts() if a["kind"] != "probe")
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_proof_policy(lab: Lab) -> None:
     """A probe that may not contact the resolved address loses its seat, and gets it back when it may."""
     site, names = Site(lab), serve_names(lab, [WIKI])
@@ -80,7 +80,7 @@ def upgrade(lab: Lab, coordinator: Coordinator, remove_proofs: Callable[[], obje
     lab.wait_state(coordinator, wiki, "down", 60)
 
 
-@needs(seconds=30)
+@needs("virtual", seconds=6)
 def test_proof_upgrade(lab: Lab) -> None:
     """Derives the proofs from the results in SQLite."""
     coordinator = lab.coordinator().start()

@@ -15,7 +15,7 @@ def rehearse(system, monitor, policy=None, *more):
     return json.loads(done.stdout)["alerts"]
 
 
-@needs(seconds=12)
+@needs("virtual")
 def test_rehearse(lab):
     """Under the policy in force the replay finds the alerts that really were; a longer alert.after finds none; a quorum of one
     would have raised what one probe alone saw. What cannot be rehearsed is refused, with its place in the file."""

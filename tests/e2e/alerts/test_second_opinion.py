@@ -53,7 +53,7 @@ def opinions(evidence):
     return {v["second_opinion"].get("probe"): v["second_opinion"]["state"] for v in evidence["votes"] if "second_opinion" in v}
 
 
-@needs("netns", "slow", seconds=45)
+@needs("netns", "virtual")
 def test_second_opinion(lab):
     """A unanimous outage asks nobody. Two broken paths of three are overruled, until the other probes of their regions fail too.
     Those probes keep no assignment and leave no history."""

@@ -9,7 +9,7 @@ from needs import needs
 from peers import Network, Receiver, Site
 
 
-@needs("netns", seconds=30)
+@needs("netns", "virtual")
 def test_shared_fault(lab: Lab) -> None:
     """The chat learns of the provider at once, and the pager only when the third probe fails too. A restart changes neither."""
     network, chat, pager = Network(lab), Receiver(lab, "chat"), Receiver(lab, "pager")

@@ -23,7 +23,7 @@ def two_on_this_host(lab: Lab) -> tuple[Coordinator, str]:
     return c, shop
 
 
-@needs()
+@needs("virtual")
 def test_shared_host(lab: Lab) -> None:
     """`status` and `explain` name the probes of the host, and exit with 0."""
     c, _ = two_on_this_host(lab)

@@ -109,7 +109,7 @@ class Shop:
         equal(self.c.state(self.id), "degraded", "the state after a restart")
 
 
-@needs("slow", seconds=150)
+@needs("slow", "virtual", seconds=44)
 def test_unusual(lab):
     """A site becomes slow: one warning, which explains itself, survives a restart, and closes. A rehearsal finds it too."""
     shop = Shop(lab)

@@ -120,7 +120,7 @@ def restart(lab, coordinator):
     lab.wait_settled(coordinator)
 
 
-@needs("slow", seconds=40)
+@needs("virtual", seconds=6)
 def test_agreement_stale_cache(lab):
     """A cache that keeps the old version for one region opens `differs`. The same release opens nothing where it reaches all regions."""
     receiver = Receiver(lab)

@@ -61,7 +61,7 @@ def test_rate_limit_trials(lab: Lab) -> None:
     equal([(r["verdict"], r["status"]) for r in trial["results"]], [("down", 429)] * 3, "the results of a target that rejects everything")
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_blocked_probes(lab: Lab) -> None:
     """An outage in which all seats get 403 or 429 says that the probes may be blocked, and a route can select it."""
     chat, pager = Receiver(lab, "chat"), Receiver(lab, "pager")

@@ -63,7 +63,7 @@ def test_connections(lab):
         "mail": lab.monitor(coordinator, "mail", "tls", f"localhost:{port}", request={"starttls": "smtp"}),
         "web": lab.monitor(coordinator, "web", "tls", f"127.0.0.1:{web}", request={"server_name": "localhost"}, expect={"tls_version": {"min": "TLSv1.2"}}),
     }
-    done = lab.cli(coordinator, "monitor", "add", "added", "--tls", f"localhost:{web}", "--interval", "1s", "--timeout", "1s", "--seats", "3",
+    done = lab.cli(coordinator, "monitor", "add", "added", "--tls", f"localhost:{web}", "--interval", "3s", "--timeout", "3s", "--seats", "3",
                    "--certificate-warning", "3650", "--certificate-critical", "3649")
     equal(done.returncode, 0, f"monitor add: {done.stderr}")
     for monitor in ids.values():

@@ -47,7 +47,7 @@ def client(lab: Lab, name: str, ca: str | None) -> str:
     return read(pem) + read(key)
 
 
-@needs(seconds=30)
+@needs("virtual")
 def test_client_certificate(lab: Lab) -> None:
     """nginx demands a client certificate: the one from the secret store is accepted, another one and none are not, and a broken one is refused."""
     ca, certificate, key = certificates(lab)
@@ -134,7 +134,7 @@ class TokenServer:
         self.url = f"https://localhost:{self.server.server_port}"
 
 
-@needs(seconds=45)
+@needs("virtual")
 def test_access_token(lab: Lab) -> None:
     """A check asks for an access token, uses it until it ends or is refused, and never shows it; a wrong secret is named."""
     ca, certificate, key = certificates(lab)

@@ -36,7 +36,7 @@ def test_path_by_name(lab: Lab) -> None:
     equal(down_alerts(coordinator), ["shop"], "down alerts")
 
 
-@needs("slow", seconds=25)
+@needs("virtual")
 def test_own_resolver_fails(lab: Lab) -> None:
     """Silent name servers of a site are its outage. A resolver that has lost its upstream, or has exited, makes no vote."""
     site = Site(lab)

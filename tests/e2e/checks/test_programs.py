@@ -96,7 +96,7 @@ def test_programs_endings(lab: Lab) -> None:
     lab.regions(c, ["tokyo"])
     lab.wait_connected(c, lab.probe(c, "tokyo-1", "tokyo", programs=programs).start())
     for name in (*expected, "missing"):
-        lab.monitor(c, name, "program", name, interval="2s", timeout="1s")
+        lab.monitor(c, name, "program", name, interval="3s", timeout="3s")
     for name, (_, reason) in expected.items():
         wait_reason(c, name, reason)
         equal(votes(c, name)[0]["verdict"], "none" if reason.startswith("internal.") else "down", f"the vote of {name}")
@@ -115,7 +115,7 @@ def cmdline(pid: str) -> bytes:
         return b""
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_programs_eligible(lab: Lab) -> None:
     """Only probes that have a program run it. A monitor of which nobody has the program is refused, and a probe tells what changes in its file."""
     c = lab.coordinator().start()

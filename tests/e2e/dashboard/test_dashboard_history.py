@@ -38,7 +38,7 @@ def near(found: float, expected: float, what: str) -> None:
     check(abs(found / expected - 1) < 0.15, f"{what} is {found}; expected about {expected}")
 
 
-@needs()
+@needs("virtual")
 def test_graph_data(lab: Lab) -> None:
     """The columns have the stored times, and availability is counted as in reports."""
     c = lab.coordinator().start()

@@ -94,7 +94,7 @@ def test_dashboard_saved_goes(lab: Lab) -> None:
     browser.wait_run("the bar to close", "return !document.querySelector('.outcome.after')")
     create("shop")
     site.down()
-    c.api.must("PUT", f"{V1}/monitors/shop", {"name": "shop", "http": site.url, "interval": "1s", "timeout": "1s", "quorum": {"gap": "500ms"}})
+    c.api.must("PUT", f"{V1}/monitors/shop", {"name": "shop", "http": site.url, "interval": "3s", "timeout": "3s", "quorum": {"gap": "500ms"}})
     browser.wait_text("main .badge", "Down", 60)
     browser.wait_run("the bar to go", "return !document.querySelector('.outcome.after')")
 

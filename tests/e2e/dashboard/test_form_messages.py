@@ -68,7 +68,7 @@ def submissions(schemas: Json) -> Iterator[tuple[str, str, Json]]:
     yield from (("PUT", path, {"value": ""}) for path in ("secrets/new", "secrets/No("))
 
 
-@needs(seconds=10)
+@needs("virtual", seconds=7)
 def test_form_messages(lab: Lab) -> None:
     """No error of a form names a command, a key or a JSON type, and none is English in a Japanese form. Programs keep the API's wording."""
     door = f"127.0.0.1:{free_port()}"

@@ -129,7 +129,7 @@ def test_oidc_names(lab: Lab) -> None:
     c.start()
 
 
-@needs(check=True, seconds=5)
+@needs("virtual", check=True, seconds=8)
 def test_oidc_rights(lab: Lab) -> None:
     """A person's own key comes before the groups. A group's key follows the groups, expires, is bound to one account, and creates no keys."""
     mock, c = start(lab, groups=[*GROUPS, {"group": "acme-it", "role": "admin", "organizations": ["acme"]}])

@@ -54,7 +54,7 @@ class Desk:
         return self.api.call(method, V1 + path, body, key=None, headers={**basic(user), **OWN_PAGE, **headers})
 
 
-@needs()
+@needs("virtual")
 def test_sign_on_proxy(lab: Lab) -> None:
     """Who logs in at nginx has the rights of the key for this name; nobody else's word counts, and neither does that of a client."""
     desk = Desk(lab, log_out="/bye")
@@ -81,7 +81,7 @@ def test_sign_on_proxy(lab: Lab) -> None:
     equal(desk.call("bob", "GET", "/session").status, 403, "bob without his key")
 
 
-@needs()
+@needs("virtual")
 def test_sign_on_header(lab: Lab) -> None:
     """The header counts on the proxy's socket only, which has the mode and the group that keep others out."""
     desk = Desk(lab)

@@ -14,7 +14,7 @@ from lab import ROOT, Api, Lab, check, equal, read, wait_for, write
 from needs import needs
 from peers import Network, run
 
-MONITORS = f"monitors: [{{name: controller, ping: {HERE}, interval: 2s, timeout: 1s}}]\n"
+MONITORS = f"monitors: [{{name: controller, ping: {HERE}, interval: 3s, timeout: 3s}}]\n"
 DROP_IN = "/etc/systemd/system/quorate-probe.service.d/no-user-namespace.conf"
 
 

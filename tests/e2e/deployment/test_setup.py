@@ -264,7 +264,7 @@ def test_setup_new_network(lab: Lab) -> None:
     equal(read(TOKEN), token, "the token")
 
 
-@needs(seconds=45)
+@needs("virtual")
 def test_first_vote_after_hold(lab: Lab) -> None:
     """A daily monitor has a verdict at once, and again when its probe returns after the hold of a restarted coordinator."""
     c = lab.coordinator().start()

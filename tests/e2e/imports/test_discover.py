@@ -81,7 +81,7 @@ def test_discover(lab: Lab) -> None:
     equal([m["name"] for m in coordinator.api.items("/api/v1/monitors")], ["mine"], "what is left")
 
 
-@needs(seconds=5)
+@needs("virtual")
 def test_discover_large_loss(lab: Lab) -> None:
     """Of too many targets that leave, those that work are paused. A dead one alerts until it returns or the loss is accepted, and new ones are added."""
     site, c = Site(lab), lab.coordinator().start()
@@ -160,7 +160,7 @@ def test_discover_pauses(lab: Lab) -> None:
     check("when it is enabled" in run("show", "off") and "by its definition" in coordinator.explain("off")["sentence"], "a disabled monitor")
 
 
-@needs()
+@needs("virtual")
 def test_discover_resume(lab: Lab) -> None:
     """A resume by filter keeps discovery's pause. The service restores it after a resume by name, with an unchanged source and a rejected target."""
     coordinator = lab.coordinator().start()
@@ -211,7 +211,7 @@ def test_discover_during_bulk_pause(lab: Lab) -> None:
     equal(d.monitors(), {"a": "work", "b": "deploy 99", "c": "work", "d": "work"}, "the newest pauses")
 
 
-@needs("slow")
+@needs("virtual")
 def test_discover_at_once(lab: Lab) -> None:
     """Several looks at the same source and other changes at the same time: each monitor is there once, and nobody's change is lost."""
     coordinator = lab.coordinator().start()
@@ -294,7 +294,7 @@ class Inventory:
         self.url = f"http://127.0.0.1:{self.server.server_port}/targets"
 
 
-@needs(seconds=12)
+@needs("virtual")
 def test_discover_service(lab: Lab) -> None:
     """The service waits for a coordinator that is away, follows an http_sd source, only lists the monitors while all stays the same, and reports a failure once."""
     coordinator = lab.coordinator().start()

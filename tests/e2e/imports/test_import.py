@@ -17,7 +17,7 @@ def after(report: str, title: str) -> str:
     return "\n".join(line.strip() for line in part.splitlines()[1:])
 
 
-@needs(seconds=12)
+@needs("virtual")
 def test_import(lab: Lab) -> None:
     """Monitors of Mackerel: imported, their secrets set, applied, checked with the token, in their maintenance; a second import changes nothing."""
     where = f"127.0.0.1:{free_port()}"

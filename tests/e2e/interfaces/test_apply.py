@@ -213,7 +213,7 @@ def test_apply_of_other_organizations(lab: Lab) -> None:
     equal(here.state(), before, "the state in the end")
 
 
-@needs(seconds=10)
+@needs("virtual")
 def test_apply_keeps_operations(lab: Lab) -> None:
     """What people do while they operate outlasts an apply: pauses, take-overs, notices, and a maintenance that was ended early."""
     here, file = Installation(lab), whole_file()

@@ -170,7 +170,7 @@ def missing(name: str, kind: str) -> list[str]:
     return [] if is_open else ["nothing"]
 
 
-@needs("slow", seconds=10)
+@needs("slow", "virtual", seconds=16)
 def test_choices_agree(lab: Lab) -> None:
     """Each offered value is accepted, and each accepted one is offered. A new referring field needs a row in FIELDS."""
     channels = [{"name": "operator-mail", "email": ["ops@example.test"], "from": "quorate@example.test", "server": "127.0.0.1:9"},
@@ -192,7 +192,7 @@ def test_choices_agree(lab: Lab) -> None:
     check(not found, "\n".join(found))
 
 
-@needs(seconds=3)
+@needs("virtual")
 def test_choices_search(lab: Lab) -> None:
     """Choices have display names, are ordered by how well they match, are limited, and reveal nothing of other organizations."""
     c = lab.coordinator().start()

@@ -39,7 +39,7 @@ def test_cli_output(lab: Lab) -> None:
     equal(must(lab, c, "version", "--url", f"http://127.0.0.1:{free_port()}").split(), ["client", version], "the version without a coordinator")
 
 
-@needs(seconds=6)
+@needs("virtual")
 def test_cli_watch(lab: Lab) -> None:
     """--watch prints a list once for each change, and survives a restart of the coordinator."""
     c = lab.coordinator().start()

@@ -327,7 +327,7 @@ def use_the_rest(lab: Lab, c: Coordinator, channel: str, probes: list[Probe]) ->
         probe.thaw()
 
 
-@needs(seconds=25)
+@needs("virtual", seconds=11)
 def test_contract_operations(lab: Lab) -> None:
     """Every operation of openapi.json is asked for once and succeeds, and all answers are as it says."""
     c, receiver, chat, contract, probes = start(lab)

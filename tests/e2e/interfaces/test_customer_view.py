@@ -13,7 +13,7 @@ from peers import Site, Stream
 NAME_SHARED_PROBES = {"listProbes", "getProbe", "listResults", "getMetrics"}
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_customer_view(lab: Lab) -> None:
     """Of all GET operations, only those of probes and raw results name shared probes, and none has what the operator did with an alert."""
     c, site = lab.coordinator().start(), Site(lab)

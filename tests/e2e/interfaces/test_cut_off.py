@@ -22,7 +22,7 @@ def window(every: list[str], duration: str, **more: Any) -> dict[str, Any]:
     return {"monitors": ["shop"], "every": every, "at": "02:00", "zone": "Europe/Berlin", "for": duration, **more}
 
 
-@needs(seconds=4)
+@needs("virtual")
 def test_window_without_gap(lab: Lab) -> None:
     """A new or changed window must leave a gap. One that 0.10.0 has stored still applies, and `status` names it."""
     c = lab.coordinator(**OldState(lab, "endless-window-0.10.0").conf).start(60)
@@ -70,7 +70,7 @@ def test_remedies_of_mistakes(lab: Lab) -> None:
         equal((remedy in str(before.json), after.status, remedy in str(after.json)), (True, 200, False), f"{before.json}, and then {after.json}")
 
 
-@needs(seconds=8)
+@needs("virtual")
 def test_chosen_margin(lab: Lab) -> None:
     """`status` warns of a quorum without a seat to spare, unless the monitor asks for that."""
     c = lab.coordinator(channels=[Receiver(lab).channel]).start()

@@ -47,7 +47,7 @@ def sleeps(c: Coordinator) -> bool:
         return stat.read().rsplit(")", 1)[1].split()[0] == "S"
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_descriptors_flood(lab: Lab) -> None:
     """While strangers want more descriptors than there are, probes stay connected, the API responds, and an outage is notified."""
     receiver, site = Receiver(lab), Site(lab)
@@ -63,7 +63,7 @@ def test_descriptors_flood(lab: Lab) -> None:
     equal(c.status()["outbox"]["failed_attempts"], 0, "the failed attempts")
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_descriptors_none_left(lab: Lab) -> None:
     """Without any descriptor, work that needs a thread or a socket does not abort the coordinator, and its messages follow later."""
     receiver = Receiver(lab)

@@ -28,7 +28,7 @@ def has_lines(text: str, *patterns: str) -> None:
     check(all(re.search(pattern, text) for pattern in patterns) and len(text.splitlines()) == len(patterns), f"{patterns} in {text}")
 
 
-@needs("peers", seconds=15)
+@needs("peers", "virtual")
 def test_first_results_of_commands(lab: Lab) -> None:
     """`apply`, `add` and `set` name the monitors that fail, also by a timeout. Their standard output and exit status stay the same."""
     names = Unbound(lab, records={"nas.example.net": "192.168.77.5", "www.example.net": "127.0.0.1"}).run()

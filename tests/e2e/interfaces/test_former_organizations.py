@@ -102,7 +102,7 @@ def namesakes(site: Site) -> None:
     equal(site.hook.messages(case=dentist.case), [], "messages of the first customer at a namesake's channel")
 
 
-@needs("slow")
+@needs("virtual")
 def test_former_organization(lab):
     """Three customers have one name in turn: none reads of another or gets its messages, and the operator tells them apart."""
     namesakes(Site(lab, False))
@@ -114,7 +114,7 @@ def test_former_organization_postgresql(lab):
     namesakes(Site(lab, True))
 
 
-@needs()
+@needs("virtual")
 def test_former_organization_unregistered(lab):
     """An organization that is not registered lasts while something belongs to it, or until it is removed."""
     site = Site(lab, False)
@@ -160,7 +160,7 @@ def upgrade(lab: Lab, old: OldState) -> None:
     equal(site.c.api.get(steady.calendar, key=None).status, 200, "its calendar")
 
 
-@needs()
+@needs("virtual")
 def test_former_organization_upgrade(lab):
     """What version 0.1.1 has removed does not go to a namesake, whether that came before the upgrade or after it."""
     upgrade(lab, OldState(lab, "namesakes-0.1.1"))
@@ -213,7 +213,7 @@ def purge(site: Site, interrupt: Callable[[Callable[[], None]], None]) -> None:
     check("data: {}" not in site.replay(api.key, bakery.case), "the stream replays no emptied event")
 
 
-@needs("slow")
+@needs("virtual")
 def test_purge(lab):
     """A purge deletes all of one organization and nothing of another, although it is killed while it waits for the database."""
     site = Site(lab, False)

@@ -169,7 +169,7 @@ def test_gate_registered(lab: Lab) -> None:
     equal({r["verdict"] for r in stored}, {"up"}, "the stored results")
 
 
-@needs(seconds=25)
+@needs("virtual")
 def test_gate_silence(lab: Lab) -> None:
     """Regions that cannot check, are not asked or do not respond never help a test to pass."""
     shop = Shop(lab)
@@ -196,7 +196,7 @@ def test_gate_silence(lab: Lab) -> None:
     shop.test(file, 1, "is quorate-coordinator running")
 
 
-@needs(seconds=25)
+@needs("virtual")
 def test_gate_wait(lab: Lab) -> None:
     """--wait follows a release that spreads, also through a restart of the coordinator, and sends a POST only once."""
     shop = Shop(lab)
@@ -223,7 +223,7 @@ def test_gate_wait(lab: Lab) -> None:
     shop.finish(process, -9)
 
 
-@needs(seconds=40)
+@needs("virtual")
 def test_gate_flaky(lab: Lab) -> None:
     """After a failure, one pass is not enough, and each report lists the attempts that failed."""
     shop = Shop(lab)
@@ -248,7 +248,7 @@ def test_gate_flaky(lab: Lab) -> None:
           [(n, n, "failed") for n in (1, 4) if n <= item["attempts"]], "the failed attempts")
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_gate_busy(lab: Lab) -> None:
     """A test waits while others use all trials of its organization. It fails when the coordinator dies during its trial."""
     shop = Shop(lab)
@@ -270,7 +270,7 @@ def test_gate_busy(lab: Lab) -> None:
         connection.close()
 
 
-@needs(seconds=8)
+@needs("virtual")
 def test_gate_quota(lab: Lab) -> None:
     """A customer's test of more monitors than her allowance of manual checks waits for it, and passes."""
     shop = Shop(lab)
@@ -298,7 +298,7 @@ def test_gate_many_regions(lab: Lab) -> None:
     equal((trial["quorum"]["down"], len(trial["results"])), (9, 16), "the quorum, and the number of results")
 
 
-@needs(seconds=10)
+@needs("virtual")
 def test_gate_same(lab: Lab) -> None:
     """With expect.same, --strict --wait ends when all regions see the same version."""
     shop = Shop(lab)

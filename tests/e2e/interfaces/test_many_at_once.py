@@ -13,7 +13,7 @@ def requests(c):
     return int(re.search(r"^quorate_api_requests_total (\d+)", c.api.get("/metrics").body.decode(), re.M)[1])
 
 
-@needs(seconds=20)
+@needs("virtual", seconds=7)
 def test_outages_of_all(lab):
     """Six of 450 monitors in two organizations have two outages each. Every page size gives what the list of each monitor has."""
     c, port = lab.coordinator().start(), free_port()
@@ -55,7 +55,7 @@ def test_outages_of_all(lab):
     equal(c.api.get(f"{V1}/reports/outages?cursor=5").status, 400, "with another list's cursor")
     before = requests(c)
     equal(json.loads(lab.cli(c, "report", "outages", "--output", "json").stdout)["items"], expected, "the command")
-    equal(requests(c) - before, 3, "its two requests, and one for the count")
+    equal(requests(c) - before, 2, "its request, and one for the count")
 
 
 @needs(seconds=10)

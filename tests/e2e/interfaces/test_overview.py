@@ -13,7 +13,7 @@ from needs import needs
 from peers import Site, Stream
 
 
-@needs(check=True)
+@needs("virtual", check=True)
 def test_overview_changes(lab: Lab) -> None:
     """GET /overview lists each change once, says when a monitor is gone, and shows a customer nothing of others."""
     coordinator = lab.coordinator().start()
@@ -49,7 +49,7 @@ def test_overview_changes(lab: Lab) -> None:
     equal(look(own["revision"], key)["revision"], own["revision"], "a customer's revision after a change of somebody else")
 
 
-@needs()
+@needs("virtual")
 def test_overview_beat(lab: Lab) -> None:
     """The stream has a beat as data. Its mark changes with the state of a monitor, and with a setting; customers have no mark."""
     coordinator = lab.coordinator().start()

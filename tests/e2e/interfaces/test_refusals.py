@@ -60,7 +60,7 @@ def sentences(refused: Response) -> list[str]:
     return [refused.json["detail"], *(error["message"] for error in refused.json.get("errors", []))]
 
 
-@needs(check=True)
+@needs("virtual", check=True)
 def test_refusals_japanese(lab: Lab) -> None:
     """Who asks for Japanese gets it for all that the dashboard's forms can send; everybody else reads English as before."""
     coordinator: Coordinator = lab.coordinator().start()

@@ -113,7 +113,7 @@ def assert_checks_go_on(c: Coordinator) -> None:
     wait_for(lambda: c.status()["verdicts"]["votes"] > votes + 1, "further votes")
 
 
-@needs("netns", seconds=20)
+@needs("netns", "virtual", seconds=11)
 def test_reload_coordinator(lab: Lab) -> None:
     """Each key of coordinator.yml takes effect, or keeps its running value and is reported to need a restart."""
     c, probe = installation(lab)
@@ -137,7 +137,7 @@ def test_reload_coordinator(lab: Lab) -> None:
     assert_checks_go_on(c)
 
 
-@needs("netns", seconds=15)
+@needs("netns", "virtual")
 def test_reload_probe(lab: Lab) -> None:
     """The same for probe.yml."""
     c, probe = installation(lab)

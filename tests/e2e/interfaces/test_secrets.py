@@ -45,7 +45,7 @@ def in_memory(pid, text):
     return False
 
 
-@needs("idle", seconds=25)
+@needs("idle", "virtual", seconds=6)
 def test_secret_reaches_voters_only(lab):
     """A real site lets the voters in; the value is in their memory alone, on no disk, in no log, and survives a restart."""
     old, new = lab.secret(secrets.token_hex(20)), lab.secret(secrets.token_hex(20))
@@ -97,7 +97,7 @@ def test_secret_reaches_voters_only(lab):
     nowhere(new)
 
 
-@needs("slow", seconds=20)
+@needs("virtual")
 def test_secret_redacted(lab):
     """What a site echoes, in a body or a redirect, is hidden in results, alerts, webhooks, stream and everything that is shown."""
     token, cookie = lab.secret(secrets.token_hex(20)), lab.secret("id=" + secrets.token_hex(12))

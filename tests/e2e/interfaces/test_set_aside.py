@@ -62,7 +62,7 @@ def both_ways(site: Site) -> None:
     is_deleted(site)
 
 
-@needs(seconds=5)
+@needs("virtual")
 def test_set_aside(lab: Lab) -> None:
     """The objects return with a file that needs them, across restarts, and a namesake gets none."""
     both_ways(Site(lab, False))

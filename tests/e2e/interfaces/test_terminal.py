@@ -110,7 +110,7 @@ def test_terminal_help(lab: Lab) -> None:
     check({line for line in text.splitlines() if line.startswith("  quorate ")} < set(screen.splitlines()), f"an example is broken:\n{screen}")
 
 
-@needs(seconds=5)
+@needs("virtual")
 def test_terminal_seen_by_customer(lab: Lab) -> None:
     """A terminal shows the provider that only the customer has acknowledged. A pipe gets the state."""
     c = lab.coordinator().start()

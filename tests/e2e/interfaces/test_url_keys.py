@@ -183,12 +183,12 @@ def test_url_secrets(lab):
     target = site.url + "health?key={{secret:door}}"
     check(b"there is no secret 'door'" in c.api.call("POST", MONITORS, {"name": "shop", "http": target}).body, "a missing secret")
     c.api.must("PUT", "/api/v1/secrets/door", {"value": value})
-    made = c.api.must("POST", MONITORS, {"name": "shop", "http": target, "interval": "1s", "quorum": {"seats": 2}})
+    made = c.api.must("POST", MONITORS, {"name": "shop", "http": target, "interval": "3s", "quorum": {"seats": 2}})
     equal((made["target"], [w for w in made.get("warnings", []) if w["path"] == "target"]), (target, []), "the stored target")
     lab.wait_state(c, made["id"], "up")
     wait_for(lambda: [vote.get("verdict") for vote in c.explain(made["id"])["votes"]] == ["up", "up"], "the votes of both probes")
     steps = [{"name": "home"}, {"name": "health", "url": "/health?key={{secret:door}}"}]
-    journey = c.api.must("POST", MONITORS, {"name": "steps", "journey": site.url, "steps": steps, "interval": "1s", "quorum": {"seats": 1}})
+    journey = c.api.must("POST", MONITORS, {"name": "steps", "journey": site.url, "steps": steps, "interval": "3s", "quorum": {"seats": 1}})
     lab.wait_state(c, journey["id"], "up")
     c.api.must("DELETE", f"{MONITORS}/steps")
     check(value[4:] not in json.dumps(c.api.items(f"{MONITORS}/shop/results")), "results have the value")

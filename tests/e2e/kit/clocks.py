@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: MIT
-"""Programs with another wall clock, by libfaketime."""
+"""Programs with another wall clock: by libfaketime, or by the virtual clock."""
 import calendar
 import glob
 import os
+import struct
 import time
 
 from kit.bounds import within
 from kit.probes import dialler, votes_of, with_door
-from lab import PEERS, REGIONS, check, equal, wait_for, write
+from lab import PEERS, REGIONS, Pace, check, equal, wait_for, write
 from peers import Receiver, Site
 
 
@@ -27,11 +28,17 @@ class WallClock:
         # libfaketime shifts the ends of timed waits although their clock stays true, so that they never wait: WAIT_MS makes them do so.
         self.prefix = ["env", f"LD_PRELOAD={faketime()}", "FAKETIME_WAIT_MS=50", f"ASAN_OPTIONS={asan}", "FAKETIME_DONT_FAKE_MONOTONIC=1",
                        "FAKETIME_DISABLE_SHM=1", "FAKETIME_NO_CACHE=1", f"FAKETIME_TIMESTAMP_FILE={self.path}"]
+        if Pace.is_virtual:
+            self.prefix = ["env", f"QUORATE_TEST_WALL_OFFSET={write(self.path, '')}"]
         self.set(offset_s)
 
     def set(self, offset_s):
         """At once: the program reads the file whenever it asks for the time."""
-        os.rename(write(self.path + ".new", f"{offset_s:+d}\n"), self.path)
+        if Pace.is_virtual:
+            with open(self.path, "r+b") as mapped:
+                mapped.write(struct.pack("q", offset_s))
+        else:
+            os.rename(write(self.path + ".new", f"{offset_s:+d}\n"), self.path)
         self.offset_s = offset_s
 
     def now(self):

@@ -19,7 +19,7 @@ from peers import Receiver, Site, may_ping, run
 # A check of every type. "shop" is down until its site is there, which wants to see the secret; "queue" and "names" stay down.
 SECRET = "Bearer invented"
 MONITORS = """
-defaults: {{interval: 1s, timeout: 1s, quorum: {{seats: 3, rounds: 1, gap: 500ms}}, alert: {{flapping: {{changes: 0}}}}}}
+defaults: {{interval: 3s, timeout: 3s, quorum: {{seats: 3, rounds: 1, gap: 500ms}}, alert: {{flapping: {{changes: 0}}}}}}
 monitors:
   - {{name: shop, http: "http://127.0.0.1:{shop}/", external_id: shop-1, service: shop, labels: {{tier: gold}}, memo: Runbook 7,
       request: {{headers: {{Authorization: {{secret: token}}}}}}}}

@@ -16,7 +16,7 @@ def reload(probe, **changes):
     wait_for(lambda: probe.text().count("read again") > before, "the probe to read its file again")
 
 
-@needs("netns", seconds=35)
+@needs("netns", "virtual", "fast", seconds=6)
 def test_anchors(lab):
     """Blind but for the coordinator, a probe with three anchors loses its votes before it raises anything; without them it raises a
     regional alert; one anchor of three that fails changes nothing, and what is really down is still told."""

@@ -23,7 +23,7 @@ def said_off(probe):
     return bool(said) and said[-1] == "true"
 
 
-@needs("idle", "slow", seconds=15)
+@needs("idle", "virtual", "fast")
 def test_clock_probe(lab):
     """Probes whose clocks are 300 s ahead, 300 s behind, or jump while they run: their votes count, an outage is seen in time, it is logged."""
     ahead, behind, jumpy = WallClock(lab, "ahead", 300), WallClock(lab, "behind", -300), WallClock(lab, "jumpy")
@@ -47,7 +47,7 @@ def test_clock_probe(lab):
     equal([m.type for m in system.receiver.messages()], ["alert.opened", "alert.closed"] * 4, "all messages")
 
 
-@needs("idle", "slow", seconds=15)
+@needs("idle", "virtual", "fast")
 def test_clock_coordinator(lab):
     """A coordinator 300 s ahead that jumps to 300 s behind, and to the right time: nothing is said that is not so, an outage is seen in time."""
     clock = WallClock(lab, "coordinator", 300)
@@ -135,7 +135,7 @@ class Trusting:
         equal(self.coordinator.alerts(kind="down"), [], "alerts")
 
 
-@needs("slow", seconds=15)
+@needs("virtual", seconds=6)
 def test_certificate_changed(lab):
     """The operator's certificate is renewed: nobody is dropped. Another key or an expired date: who may not trust it says why; is back when it is right."""
     authority = Authority(lab)
@@ -165,7 +165,7 @@ def test_certificate_changed(lab):
     system.votes(by_ca, by_both, by_one)
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_clock_certificate(lab):
     """A fresh certificate and probes whose clocks are 300 s off: pinned, the clock does not matter; by a CA the one behind says why, until it is right."""
     authority = Authority(lab)
@@ -179,7 +179,7 @@ def test_clock_certificate(lab):
     system.votes(*system.probes)
 
 
-@needs(seconds=5)
+@needs("virtual")
 def test_clock_dates(lab):
     """A probe that is ten days behind judges certificates by the coordinator's clock: a fresh one holds, of an expired one it cannot say."""
     authority = Authority(lab)

@@ -189,7 +189,7 @@ def test_door_hostile_long(lab):
     hostile(lab, 10000)
 
 
-@needs("idle", check=True)
+@needs("idle", "virtual", check=True)
 def test_door_api(lab):
     """The API over the door, pinned; TLS 1.2 and another key are refused; probes that lose their right lose their links at once."""
     coordinator, port = open_door(lab)
@@ -237,7 +237,7 @@ def certificate_seen(port, ca, name="localhost"):
         return None
 
 
-@needs("slow")
+@needs("virtual")
 def test_door_certificate(lab):
     """An operator's certificate is for browsers; it is renewed, and breaks, and probes never notice, though they dial again each time."""
     coordinator, port = open_door(lab)

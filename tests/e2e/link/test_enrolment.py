@@ -63,7 +63,7 @@ def test_enrolment(lab: Lab) -> None:
     equal(enrolled(c), set(), "the probes of a revoked key after a restart")
 
 
-@needs("slow", seconds=45)
+@needs("virtual", seconds=6)
 def test_enrolment_silence(lab: Lab) -> None:
     """Most probes vanish while the coordinator is away. They are removed without an alert, and one that wakes up enrols again."""
     c = door_coordinator(lab)

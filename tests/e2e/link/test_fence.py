@@ -31,7 +31,7 @@ def refused(coordinator, path, *words, **monitor):
         check(word in error["message"], f"no {word!r} in {error['message']!r}")
 
 
-@needs("netns", seconds=6)
+@needs("netns", "virtual")
 def test_announced_allow_list(lab):
     """A literal address goes to the probes whose files allow it; one that none allows is refused, also while they are away."""
     site = Site(lab, "inner")
@@ -82,7 +82,7 @@ def as_key(lab, coordinator, organization, role="editor"):
     return lambda method, path, body=None: coordinator.api.call(method, path, body, headers={"Authorization": f"Bearer {key}"}, key=None)
 
 
-@needs("slow", seconds=6)
+@needs("virtual")
 def test_private_probe(lab):
     """A private probe checks its organization's monitors only, knows so itself, never changes that, and others do not see it."""
     site = Site(lab, "site")
@@ -143,7 +143,7 @@ def test_private_probe(lab):
     wait_for(lambda: voters(c, made.json["id"]) == {"tokyo-1"}, "beta's monitor at the shared probe")
 
 
-@needs("idle", seconds=6)
+@needs("idle", "virtual")
 def test_probe_revoke(lab):
     """A revoked probe is cut within a second, its votes count no more, others get its seats; a new line lets it in again."""
     site = Site(lab, "site")
@@ -238,7 +238,7 @@ class Stolen:
         return {r["monitor"][-2:]: (r.get("reason", "ok"), r.get("detail", "")) for r in list(self.results)}
 
 
-@needs("netns", seconds=5)
+@needs("netns", "virtual")
 def test_announced_bounds_hold(lab):
     """Orders cannot raise a bound: what the probe's file does not allow, it refuses by itself, and no packet leaves."""
     site, forbidden = Site(lab, "site"), socket.create_server(("127.0.0.1", 0))

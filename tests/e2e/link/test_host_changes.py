@@ -22,7 +22,7 @@ def capabilities(c: Coordinator, name: str) -> dict[str, Any]:
     return c.api.must("GET", f"/api/v1/probes/{name}")["capabilities"] or {}
 
 
-@needs(seconds=4)
+@needs("virtual")
 def test_edit_before_join(lab: Lab) -> None:
     """A waiting probe starts with the file as it is at the join, even if that has another state directory."""
     c = door_coordinator(lab)
@@ -36,7 +36,7 @@ def test_edit_before_join(lab: Lab) -> None:
     wait_for(lambda: capabilities(c, p.name).get("ports") == ["443"], "the probe to start with the new limits")
 
 
-@needs(seconds=8)
+@needs("virtual")
 def test_new_token(lab: Lab) -> None:
     """A running probe that joins again uses its new token without a restart."""
     c = door_coordinator(lab)
@@ -131,7 +131,7 @@ def test_receiver_certificates(lab: Lab) -> None:
     assert_says("old", "has expired", "renew")
 
 
-@needs(seconds=6)
+@needs("virtual")
 def test_no_probe_may_check(lab: Lab) -> None:
     """The message does not blame a silent probe if a region has none, or none that permits the monitor."""
     chat = Mock(lab)

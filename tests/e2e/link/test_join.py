@@ -40,7 +40,7 @@ def test_join_waiting(lab):
     equal(p.stop(), 0, "the exit code")
 
 
-@needs(seconds=8)
+@needs("virtual")
 def test_join_by_itself(lab: Lab) -> None:
     """A probe in a container joins by itself with the line in a file, also when file and coordinator come later; then it needs neither."""
     c = door_coordinator(lab)
@@ -213,7 +213,7 @@ def test_join_proxy_ca(lab):
         wait_for(lambda name=name: standing(c, name) == "voting", "the probe to be connected", 15)
 
 
-@needs("idle", "slow")
+@needs("idle", "virtual")
 def test_probe_life(lab):
     """Drained, its seat moves and no alert comes; renewed, it is cut within a second; removed, its votes are gone at once."""
     c = door_coordinator(lab)
@@ -250,7 +250,7 @@ def test_probe_life(lab):
     equal(c.alerts(kind="probe"), [], "probe alerts")
 
 
-@needs("slow", seconds=15)
+@needs("virtual")
 def test_started_twice(lab):
     """A second process of a running probe exits before it connects. A restart works, and so does another probe with that state_dir."""
     c = door_coordinator(lab)
@@ -287,7 +287,7 @@ def test_started_twice(lab):
         start_again(probe)
 
 
-@needs("slow", seconds=35)
+@needs("virtual", seconds=7)
 def test_token_used_twice(lab):
     """Two programs with one token, over the door: both are shut out and an alert names the probe; a new token ends it."""
     c = door_coordinator(lab)

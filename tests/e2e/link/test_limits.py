@@ -109,7 +109,7 @@ def flooded(lab, seconds):
     return coordinator, token, monitor
 
 
-@needs("idle", "slow", seconds=20)
+@needs("idle", "virtual")
 def test_limits_flood(lab):
     """A probe that floods is held to its limits, and cannot come again to be rid of its debt; votes of the others stay fresh."""
     coordinator, token, monitor = flooded(lab, 6)
@@ -143,7 +143,7 @@ def test_limits_flood_long(lab):
     wait_for(closed, "its close", 70)
 
 
-@needs("idle", seconds=50)
+@needs("idle", "virtual")
 def test_heartbeat_deadline(lab):
     """Probes whose connections stand and say nothing: session and connections end after three heartbeats, one that says nothing ever too."""
     coordinator = open_door(lab)

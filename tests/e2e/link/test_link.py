@@ -166,7 +166,7 @@ def test_link_frozen(lab):
     equal(coordinator.alerts(kind="down"), [], "alerts")
 
 
-@needs(seconds=45)
+@needs("virtual", "fast")
 def test_link_frozen_probe(lab):
     """A probe that stands still for as long: its session and connections end; thawed, nothing from before is a vote, and it is back by itself."""
     coordinator = with_door(lab)
@@ -190,7 +190,7 @@ def test_link_frozen_probe(lab):
     equal([a["kind"] for a in coordinator.alerts() if a["kind"] != "probe"], [], "alerts")
 
 
-@needs("slow", seconds=40)
+@needs("virtual", seconds=7)
 def test_link_tampered(lab):
     """A relay that flips bits, or cuts in the middle: nothing of it is accepted, and the link comes back when it is honest again."""
     coordinator = with_door(lab)

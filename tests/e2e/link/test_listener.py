@@ -199,7 +199,7 @@ def no_listener(lab, seconds, period):
           f"met in the middle of connect(): {watcher.passing}")
 
 
-@needs("netns", "root", "peers", seconds=40)
+@needs("netns", "root", "peers", "virtual", seconds=11)
 def test_no_listener(lab):
     """No listening socket in a probe's namespace while it checks everything, behind a proxy too, and loses its link in many ways."""
     no_listener(lab, 0, 0.2)

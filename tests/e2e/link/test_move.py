@@ -21,7 +21,7 @@ def announce(c: Coordinator, **door: object) -> None:
     wait_for(lambda: c.text().count("config.reloaded") > reloads, "the reload")
 
 
-@needs("netns", "slow", seconds=40)
+@needs("netns", "virtual", seconds=6)
 def test_move(lab: Lab) -> None:
     """Probes follow the door to another host name and port, keep the address that works until then, and lose no result."""
     network = Network(lab)
@@ -103,7 +103,7 @@ def test_move(lab: Lab) -> None:
     wait_for(lambda: all(set(range(1, newest[source])) <= set(numbers) for source, numbers in stored(c).items()), "every result", 60)
 
 
-@needs(seconds=10)
+@needs("virtual")
 def test_move_local_probe(lab: Lab) -> None:
     """A probe on loopback follows the door's own port, and not the public address, whose port is that of a proxy."""
     old_port, new_port = free_port(), free_port()

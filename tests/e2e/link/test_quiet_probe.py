@@ -19,7 +19,7 @@ def results(coordinator, monitor):
     return coordinator.api.items(f"/api/v1/monitors/{monitor}/results?limit=500")
 
 
-@needs(seconds=12)
+@needs("virtual")
 def test_quiet_with_anchors(lab):
     """In ten seconds, the loop of an idle probe sleeps for whole seconds, although it checks its anchors."""
     _, probe = anchored(lab)
@@ -30,7 +30,7 @@ def test_quiet_with_anchors(lab):
     check(len(sleeps) <= 7, f"it woke up in {len(sleeps)} of 10 seconds")
 
 
-@needs(seconds=10)
+@needs("virtual")
 def test_frozen_during_a_check(lab):
     """A freeze that begins in a check, after an idle time, costs that vote. It is not taken for a timeout of the target."""
     coordinator, probe = anchored(lab)
@@ -45,7 +45,7 @@ def test_frozen_during_a_check(lab):
     equal((first["verdict"], first["reason"], first["detail"]), ("none", "internal.overload", "the probe was frozen during the check"), "the result")
 
 
-@needs(seconds=25)
+@needs("virtual")
 def test_stop_loses_no_held_result(lab):
     """The target counts the checks. The probe is stopped just after one whose result it holds back for a second."""
     coordinator, probe = anchored(lab)

@@ -111,7 +111,7 @@ def spool_cut(lab, monitors, seconds, results_max):
     equal([p["dropped"] for p in facts(coordinator).values()], [0] * len(wired), "dropped results")
 
 
-@needs("idle", seconds=45)
+@needs("idle", "virtual", "fast", seconds=6)
 def test_spool_cut(lab):
     """Three probes cut off for 20 s: no result is lost, none stored twice, the spool drains, votes stay fresh."""
     spool_cut(lab, 20, 20, 100)
@@ -160,7 +160,7 @@ def probe_kill_9(lab, rounds):
     lab.bound("ms of results that a kill loses", worst, at_most=1000 + 250)
 
 
-@needs("idle", "slow", seconds=40)
+@needs("idle", "slow", "virtual", "fast", seconds=20)
 def test_probe_kill_9(lab):
     """kill -9 of a probe with the link up and cut: only the last second of what was not stored is lost, nothing is stored twice."""
     probe_kill_9(lab, 5)
@@ -172,7 +172,7 @@ def test_probe_kill_9_long(lab):
     probe_kill_9(lab, 200)
 
 
-@needs("netns", "slow", seconds=55)
+@needs("netns", "virtual", "fast", seconds=6)
 def test_probe_disk_full(lab):
     """A probe's disk is full: votes go on, what waits is kept in memory and what does not fit is counted; with room the disk is used again."""
     if os.environ.get("QUORATE_LAB_NAMESPACES") != "1":

@@ -129,7 +129,7 @@ def test_ack_digest(lab: Lab) -> None:
     browser.wait_text("main", "Closed alerts: 2")
 
 
-@needs(seconds=40)
+@needs("virtual")
 def test_ack_customers(lab: Lab) -> None:
     """Customers get such a link only if the route says so, and their page names nobody. An invented link does nothing."""
     told, silent = Receiver(lab, "told"), Receiver(lab, "silent")
@@ -163,7 +163,7 @@ routes:
           [404, 404], "an invented link")
 
 
-@needs("slow", seconds=40)
+@needs("virtual")
 def test_ack_cause(lab: Lab) -> None:
     """The second button and the command acknowledge a cause, and a customer's link does not. The page has the organization's time zone."""
     yuki, team, customer = (Receiver(lab, name) for name in ("yuki", "team", "customer"))

@@ -8,7 +8,7 @@ from needs import needs
 from peers import Receiver
 
 
-@needs()
+@needs("virtual")
 def test_channel_list(lab: Lab) -> None:
     """The operator sees all channels, and a customer only its own. A customer's channel in coordinator.yml is among the recipients."""
     hook = Receiver(lab)

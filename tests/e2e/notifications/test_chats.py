@@ -124,7 +124,7 @@ class Chats:
         return all(any(word in text for text in texts) for texts in self.taken.values())
 
 
-@needs(seconds=50)
+@needs("virtual", seconds=13)
 def test_chats(lab: Lab) -> None:
     """Slack, Mattermost, Discord, Teams, PagerDuty, LINE and Chatwork take the message about an outage with a long memo, and the others, most in a digest."""
     chats, shop, pages = Chats(lab), Site(lab, "shop"), Site(lab, "pages")

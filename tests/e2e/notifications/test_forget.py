@@ -140,7 +140,7 @@ def test_forget_everywhere_postgresql(lab: Lab) -> None:
     forget_everywhere(Site(lab, True))
 
 
-@needs(seconds=10)
+@needs("virtual")
 def test_forget_receiver(lab: Lab) -> None:
     """Her name finds and erases her title, addresses and numbers, also former ones, and nothing of others."""
     forget(Site(lab, False))

@@ -92,7 +92,7 @@ def test_matrix_short_lived_token(lab: Lab) -> None:
     equal([name for name in tokens if "expires" in said(lab, c, "channel", "test", name)], ["brief"], "the channels with a warning")
 
 
-@needs(seconds=20)
+@needs("virtual", "fast")
 def test_gotify_matrix_outage(lab: Lab) -> None:
     """An outage reaches both with its link. Matrix posts it once, although its response is lost and the coordinator is killed."""
     mock, shop = Mock(lab), Site(lab)

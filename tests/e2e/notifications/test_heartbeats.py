@@ -9,7 +9,7 @@ from lab import Lab, check, wait_for
 from needs import needs
 
 
-@needs(seconds=45)
+@needs("virtual")
 def test_heartbeats(lab: Lab) -> None:
     """Requests come at even intervals, stay away while the program stands still, and a service that refuses them is named."""
     service = Service(lab)

@@ -9,7 +9,7 @@ from needs import needs
 from peers import Receiver, Site
 
 
-@needs(seconds=35)
+@needs("virtual")
 def test_incidents(lab: Lab) -> None:
     """Channels that reject everything are reported to PagerDuty. After a kill -9, an incident is resolved when its channel is gone or works."""
     pager, chat, site = Receiver(lab, "pager"), Receiver(lab, "chat"), Site(lab)
@@ -53,7 +53,7 @@ class RejectsMail(socketserver.StreamRequestHandler):
             self.wfile.write({b"DATA": b"554 5.7.1 rejected\r\n", b"QUIT": b"221 bye\r\n"}.get(line[:4].upper(), b"250 ok\r\n"))
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_rejecting_channels(lab: Lab) -> None:
     """A mail channel that rejects everything is reported to the operator, and a chat of an organization to its other channel, too."""
     operator, chat, other, site = Receiver(lab), Receiver(lab, "chat"), Receiver(lab, "other"), Site(lab)

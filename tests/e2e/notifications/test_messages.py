@@ -30,7 +30,7 @@ def mock_alertmanager(lab: Lab) -> tuple[int, list[str]]:
     return server.server_port, bodies
 
 
-@needs()
+@needs("virtual")
 def test_messages_of_customers(lab: Lab) -> None:
     """The API, the stream and a channel of a customer have the same alert, without the operator's notes; times are in the customer's zone."""
     operator, hook = Receiver(lab, "ops"), Receiver(lab, "hook")
@@ -67,7 +67,7 @@ def test_messages_of_customers(lab: Lab) -> None:
     check(" JST" in repeated[-1] and not any("globex" in body for body in repeated), repeated[-1])
 
 
-@needs()
+@needs("virtual")
 def test_messages_delayed(lab: Lab) -> None:
     """An alert that opens or closes long after its confirmation has the votes that justify it. A change of the monitor is no recovery."""
     hook = Receiver(lab)

@@ -75,7 +75,7 @@ def twilio_request(lab: Lab, token: str, body: str) -> Request:
     return Request(made["uri"].removeprefix("https://api.twilio.com/2010-04-01/"), {}, f"Basic {login}", made["data"])
 
 
-@needs("providers", "slow", seconds=50)
+@needs("providers", "virtual", "fast", seconds=6)
 def test_mobile_requests(lab: Lab) -> None:
     """The requests to Telegram, Google Chat and Twilio for a test, an outage and its recovery are those that the SDKs describe."""
     mock, shop = Mock(lab), Site(lab)

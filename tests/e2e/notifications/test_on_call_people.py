@@ -64,7 +64,7 @@ def test_on_call_people(lab: Lab) -> None:
     equal((len(kept["people"]), len(kept["senders"])), (1, 2), "what a client that knows neither list leaves")
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_person_commands(lab: Lab) -> None:
     """People are listed and tested. An override prevents a removal, and follows a rename, as the open alert does."""
     twilio, site = MockTwilio(lab), Site(lab)

@@ -102,7 +102,7 @@ class SlowPager(Pager):
         return 200, {}
 
 
-@needs(seconds=8)
+@needs("virtual")
 def test_pager_added_during_resolve(lab: Lab) -> None:
     """The trigger of a new pager does not overtake the resolve of a removed one, which would end the incident of a lasting outage."""
     pager = SlowPager(lab, "old")

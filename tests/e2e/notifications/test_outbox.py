@@ -81,7 +81,7 @@ def test_receiver_restarts_long(lab: Lab) -> None:
 # ---- messages that wait, and dead letters
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_renamed_channel(lab: Lab) -> None:
     """Messages of a channel that was renamed wait; `quorate status` says how to go on, and then they arrive with their old id."""
     receiver = Receiver(lab)
@@ -124,7 +124,7 @@ def test_silent_name_server(lab: Lab) -> None:
     lab.bound("seconds of the slowest API response", slowest, at_most=2)
 
 
-@needs("slow", seconds=25)
+@needs("virtual", seconds=7)
 def test_dead_letters(lab: Lab) -> None:
     """Messages for which there is no room are listed, survive a kill -9, and arrive when they are sent again."""
     receiver = Receiver(lab)

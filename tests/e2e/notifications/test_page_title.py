@@ -7,7 +7,7 @@ from peers import Nginx, Receiver, server
 TITLE = "Database Error"
 
 
-@needs(seconds=10)
+@needs("virtual")
 def test_page_title(lab: Lab) -> None:
     """Two monitors get the same error page, and one of them logs in. Each channel has the title only if it may."""
     port = free_port()

@@ -11,7 +11,7 @@ def types(receiver, alert):
     return [m.type for m in receiver.messages(id=alert["id"])]
 
 
-@needs(check=True, seconds=14)
+@needs("virtual", check=True)
 def test_alert_people(lab):
     """Acknowledge, comment, close by hand, reopen: told once, kept over kill -9; what was closed opens again after it was up once."""
     receiver = Receiver(lab)
@@ -77,7 +77,7 @@ def test_alert_people(lab):
     equal(receiver.problems, [], "signatures")
 
 
-@needs(seconds=15)
+@needs("virtual", "fast")
 def test_monitor_pause(lab):
     """A paused monitor is asked by nobody, its alert closes, and the pause ends by itself after a kill -9; then the quorum speaks again."""
     receiver = Receiver(lab)

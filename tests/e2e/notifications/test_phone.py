@@ -36,7 +36,7 @@ def start(lab: Lab, twilio: Twilio, numbers: list[str], *channels: dict[str, Any
     return lab.coordinator(channels=[phone, *channels], door=door).start()
 
 
-@needs()
+@needs("virtual")
 def test_phone(lab: Lab) -> None:
     """The third person answers, wants the action, and acknowledges the alert; a request without Twilio's signature does nothing."""
     refused: list[int] = []
@@ -68,7 +68,7 @@ def test_phone(lab: Lab) -> None:
     wait_for(lambda: c.status()["outbox"]["channels"][0]["pending"] == 0, "the end of the message")
 
 
-@needs()
+@needs("virtual")
 def test_phone_of_organization(lab: Lab) -> None:
     """A route leads to a rota, whose member is called with the organization's own account and acknowledges by a key."""
     def act(call: Call) -> None:
@@ -97,7 +97,7 @@ def test_phone_of_organization(lab: Lab) -> None:
     check("aiko" in shown and twilio.token not in shown and AWAKE not in shown, "a secret is in a response")
 
 
-@needs()
+@needs("virtual")
 def test_phone_answered_elsewhere(lab: Lab) -> None:
     """When somebody has acknowledged the alert in another way, nobody else is called."""
     def acknowledge(call: Call) -> None:

@@ -53,7 +53,7 @@ def fail(lab: Lab, c: Coordinator, name: str, address: str = "127.0.0.2") -> Non
     lab.monitor(c, name, "tcp", f"{address}:{free_port()}")
 
 
-@needs("slow", seconds=90)
+@needs("slow", "virtual", "fast", seconds=28)
 def test_phone_one_cause(lab: Lab) -> None:
     """200 monitors on one server fail. Ana gets one call and presses 1, and Ben sleeps. An unrelated outage calls her again."""
     n, site = 200, Site(lab)
@@ -82,7 +82,7 @@ def test_phone_one_cause(lab: Lab) -> None:
     wait_for(lambda: any("monitors" in d.json["text"] for d in people.chat.deliveries), "the chat to be informed of the other alerts", 60)
 
 
-@needs(seconds=25)
+@needs("virtual")
 def test_phone_two_teams(lab: Lab) -> None:
     """Two teams share a server, and key 1 covers only the person's own alerts. A call outlasts a rename, and says if it is outdated."""
     people = OnCall(lab, after="1h")
@@ -124,7 +124,7 @@ def test_phone_two_teams(lab: Lab) -> None:
     equal(sorted(people.called()), [ANA, BEN], "the calls")
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_phone_pass_on(lab: Lab) -> None:
     """Key 2 makes the next step due, and ends her calls. Only keys that do something are offered."""
     people = OnCall(lab, after="1h")
@@ -147,7 +147,7 @@ def test_phone_pass_on(lab: Lab) -> None:
     equal(people.called(), [ANA, BEN, BEN], "the calls")
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_phone_restart(lab: Lab) -> None:
     """The coordinator is killed during each call. The keys work afterwards, and no call is repeated."""
     people = OnCall(lab, after="1h")

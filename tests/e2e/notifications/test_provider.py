@@ -30,7 +30,7 @@ def having(read: dict[str, str], *words: str) -> set[str]:
     return {operation for operation, text in read.items() if any(word in text for word in words)}
 
 
-@needs("slow", seconds=30)
+@needs("virtual", seconds=7)
 def test_provider(lab: Lab) -> None:
     """The provider and the customer are both notified, a failing channel is reported, and neither side's restricted key reads the other's part."""
     beeper, deputy, office, chat = hooks = [Receiver(lab, name) for name in ("beeper", "deputy", "office", "chat")]
@@ -102,7 +102,7 @@ def test_provider(lab: Lab) -> None:
     wait_for(lambda: c.api.call("PUT", f"{V1}/secrets/beeper", {"value": beeper.url}, key=staff).status == 200, "the end of the protection")
 
 
-@needs(seconds=10)
+@needs("virtual")
 def test_provider_report_informs(lab: Lab) -> None:
     """The pager is woken for the outage itself, so it gets the report of a failing channel only if no other channel can be informed."""
     chat, spare, office, pager = hooks = [Receiver(lab, name) for name in ("chat", "spare", "office", "pager")]

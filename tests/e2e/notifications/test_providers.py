@@ -167,7 +167,7 @@ def check_aws(operation: str, requests: list[Any]) -> None:
     check(expected, "botocore accepts a wrong request")
 
 
-@needs("providers", seconds=60)
+@needs("providers", "virtual", seconds=14)
 def test_providers(lab: Lab) -> None:
     """The requests to PagerDuty, Slack, Discord, Teams, LINE, Twilio and EventBridge are valid for the providers' own packages."""
     samples = record(lab)

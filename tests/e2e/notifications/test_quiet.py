@@ -23,7 +23,7 @@ def webhook(one: Receiver) -> dict:
     return {"name": one.name, "webhook": {"secret": one.name}, "secret": {"secret": f"{one.name}-key"}}
 
 
-@needs(seconds=3)
+@needs("virtual")
 def test_regional_delay(lab: Lab) -> None:
     """The rehearsal of a route shows which channels wait for a regional alert, with the default and with another delay."""
     chat, hook = Receiver(lab, "chat"), Receiver(lab, "hook")
@@ -45,7 +45,7 @@ def test_regional_delay(lab: Lab) -> None:
     equal(minutes("regional"), {"ops": 0, "hook": 0, "network": 0, "chat": 0, "boss": 10}, "without the delay")
 
 
-@needs("netns", "slow", seconds=50)
+@needs("netns", "virtual")
 def test_regional_alerts_wait(lab: Lab) -> None:
     """One region cannot reach two monitors. A webhook gets their alerts at once, `explain` shows the delay, and a chat gets
     them after it."""
@@ -72,7 +72,7 @@ def test_regional_alerts_wait(lab: Lab) -> None:
     wait_for(lambda: all(name in json.dumps([d.json for d in chat.deliveries]) for name in ("shop", "wiki")), "the chat's messages", 90)
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_own_problem_informs_default(lab: Lab) -> None:
     """A failed backup reaches the channels of default that get warnings, unless a channel of coordinator.yml takes it."""
     operator, chat, pager = Receiver(lab), Receiver(lab, "chat"), Receiver(lab, "pager")
@@ -98,7 +98,7 @@ def test_own_problem_informs_default(lab: Lab) -> None:
     equal([len(one.messages()) for one in (operator, chat, pager)], [1, 2, 0], "the messages of each channel")
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_failing_channel_follows_routes(lab: Lab) -> None:
     """A chat that fails for a warning is reported to nobody outside the routes. When a critical alert depends on it, the person on
     call is notified, and gets the recovery after a restart."""

@@ -34,7 +34,7 @@ routes:
 """
 
 
-@needs(check=True)
+@needs("virtual", check=True)
 def test_receivers(lab: Lab) -> None:
     """An organization's own channels get its alerts by its routes: step by step until somebody acknowledges; others get what they got before."""
     operator, chat, phone = (Receiver(lab, name) for name in ("ops", "chat", "phone"))

@@ -27,7 +27,7 @@ routes:
 """
 
 
-@needs(seconds=45)
+@needs("virtual")
 def test_rota(lab: Lab) -> None:
     """An alert goes to whoever is on call, also when somebody has taken over. `route explain` says who that is, and a calendar program reads the turns."""
     yuki, ken = Receiver(lab, "yuki"), Receiver(lab, "ken")
@@ -132,7 +132,7 @@ def test_rota_changes(lab: Lab) -> None:
     equal(on_call(), "yuki", "who is on call after a restart")
 
 
-@needs(seconds=10)
+@needs("virtual")
 def test_route_hours(lab: Lab) -> None:
     """Hours follow the time zone of the organization, also after it has changed, unless they name one. A change of clocks leaves no gap."""
     c, run = with_people(lab, "day", "night", "abroad")
@@ -148,7 +148,7 @@ def test_route_hours(lab: Lab) -> None:
         equal(sorted(one["route"] for one in notified), expected, f"the routes at {at}")
 
 
-@needs(seconds=30)
+@needs("virtual")
 def test_route_reasons(lab: Lab) -> None:
     """The reason of an alert chooses its route, as `route explain` says."""
     network, web = Receiver(lab, "network"), Receiver(lab, "web")

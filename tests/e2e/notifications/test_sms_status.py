@@ -18,7 +18,7 @@ def fetch_with_sdk(lab: Lab, twilio: MockTwilio, token: str, index: int) -> Any:
     return json.loads(node(lab, "-e", script, ACCOUNT, token, twilio.url, f"SM{index:032x}"))
 
 
-@needs("providers", seconds=20)
+@needs("providers", "virtual", "fast")
 def test_sms_status(lab: Lab) -> None:
     """A test and an alert are `delivered` only if Twilio says so, and `accepted` by other receivers. A blocked SMS fails the test, and waits."""
     twilio, shop, token = MockTwilio(lab), Site(lab), lab.secret("twilio-token")

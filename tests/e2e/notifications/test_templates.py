@@ -17,7 +17,7 @@ channels:
 """
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_templates(lab: Lab) -> None:
     """A channel of an organization sends its template, in which names stay texts and nothing internal stands; a mistake is refused with
     its place, and a preview shows the same text."""

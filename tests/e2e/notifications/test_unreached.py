@@ -5,7 +5,7 @@ from needs import needs
 from peers import Receiver, Site
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_unreached(lab: Lab) -> None:
     """An alert that reaches nobody says so, until a changed route sends it."""
     chat = Receiver(lab, "chat")

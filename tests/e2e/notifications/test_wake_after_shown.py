@@ -62,7 +62,7 @@ def waking(c: Coordinator, monitor: str, query: str = "", **options: str) -> str
     return str(c.api.must("GET", f"/api/v1/monitors/{monitor}/explain{query}", **options).get("waking", ""))
 
 
-@needs(seconds=25)
+@needs("virtual")
 def test_waking_sentence(lab: Lab) -> None:
     """`explain` says when an outage wakes whom, also before its alert opens, or why nobody. Customers see only their own recipients."""
     chat, pager, site = Receiver(lab, "chat"), Receiver(lab, "pager"), Site(lab)
@@ -106,7 +106,7 @@ def test_waking_sentence(lab: Lab) -> None:
     says(shop, r"A wake-up alert was sent to acme/duty\.", key=key)
 
 
-@needs(seconds=10)
+@needs("virtual")
 def test_waking_sentence_while_queued(lab: Lab) -> None:
     """A page that is still in the outbox has woken nobody."""
     pager, site = Receiver(lab, "pager"), Site(lab)
@@ -123,7 +123,7 @@ def test_waking_sentence_while_queued(lab: Lab) -> None:
     wait_for(lambda: "waiting" not in (text := waking(c, shop)) and "pager" in text, "the sentence about the page that was sent")
 
 
-@needs("netns", seconds=15)
+@needs("netns", "virtual")
 def test_waking_sentence_in_dispute(lab: Lab) -> None:
     """One failing seat of three wakes nobody. Two wake after four times wake_after, which is known before the down alert opens."""
     c = lab.coordinator(channels=channels(Receiver(lab, "chat"), Receiver(lab, "pager")), wake_after="3m", **ipc(lab, "link")).start()

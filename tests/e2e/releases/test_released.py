@@ -33,13 +33,13 @@ def side_by_side(lab: Lab, released: Released, coordinators: Programs, others: P
     equal([p["standing"] for p in coordinator.api.items("/api/v1/probes")], ["voting"] * 3, "the probes in the end")
 
 
-@needs("released", limit=1800)
+@needs("released", "virtual", limit=1800, seconds=26)
 def test_released_probes(lab: Lab) -> None:
     """Probes and the command line of the previous release at the current coordinator."""
     side_by_side(lab, Released(), NOW, Released())
 
 
-@needs("released", limit=1800)
+@needs("released", "virtual", limit=1800, seconds=26)
 def test_released_coordinator(lab: Lab) -> None:
     """Current probes and the current command line at the coordinator of the previous release."""
     side_by_side(lab, Released(), Released(), NOW)

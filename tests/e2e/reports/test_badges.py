@@ -14,7 +14,7 @@ DAY, UP, DOWN = 86400, 1, 3  # the states by their numbers in the ledger
 HOSTILE = '"><script>&%s'
 
 
-@needs()
+@needs("virtual")
 def test_badges(lab: Lab) -> None:
     """Each component has its own names and the figures of its page, under the page's access rules, and in an export."""
     c = lab.coordinator().start()

@@ -116,7 +116,7 @@ def changes(site: Site) -> None:
         site.restart()
 
 
-@needs("slow", seconds=90)
+@needs("virtual")
 def test_fixed_past(lab):
     """Another service, name or organization, a removal and a new monitor change no earlier report and no spent budget."""
     changes(Site(lab, False))
@@ -159,7 +159,7 @@ def upgrade(site: Site) -> None:
     equal(site.down(), {"shop": site.down_s, "archive": 0}, "downtime after a change")
 
 
-@needs()
+@needs("virtual")
 def test_fixed_past_upgrade(lab):
     """The ledger that version 0.1.1 wrote belongs to the service that its monitors had at the upgrade or at their removal, as for cart."""
     upgrade(OldSite(lab, "ledger-0.1.1"))
@@ -230,7 +230,7 @@ def seals(site: Site) -> None:
     equal(api.items(f"{V1}/seals"), [], "seals after the purge")
 
 
-@needs("slow", seconds=40)
+@needs("virtual", seconds=6)
 def test_sealed_month(lab):
     """Sealed figures stay, a later exclusion is a dated correction, and a seal is part of its organization's history."""
     seals(Site(lab, False))
@@ -272,7 +272,7 @@ def test_provider_keeps_its_seals(lab):
     equal([c.api.call("DELETE", path).status for path in providers], [204] * 4, "the provider's own")
 
 
-@needs()
+@needs("virtual")
 def test_sealed_month_upgrade(lab):
     """A seal of version 0.3.0 has no objectives, so its month is reported with the present ones."""
     site = OldSite(lab, "seal-0.3.0")

@@ -27,7 +27,7 @@ def rolled_up(c: Coordinator) -> bool:
         return bool(db.execute("SELECT done > 0 AND done = top AND NOT EXISTS (SELECT 1 FROM result WHERE id > done) FROM roll").fetchone()[0])
 
 
-@needs(seconds=40)
+@needs("virtual")
 def test_history(lab: Lab) -> None:
     """A history has each result once: before it is summed up, afterwards, and after kill -9; and the states of the monitor."""
     clock, site = WallClock(lab, "coordinator"), Site(lab)
@@ -83,7 +83,7 @@ def test_history(lab: Lab) -> None:
     check(room["used_bytes"] > 0 and room["oldest_at"] and room["limit_days"] == 7, f"the room of results: {room}")
 
 
-@needs(seconds=10)
+@needs("virtual")
 def test_history_command(lab: Lab) -> None:
     """`quorate history` shows steps and states; a wrong time, step or phase is refused with what is accepted."""
     c = lab.coordinator().start()

@@ -20,7 +20,7 @@ def figures(coordinator: Coordinator, query: str = "", key: str = "own") -> dict
     return {f["id"]: f for f in coordinator.api.must("GET", f"{V1}/overview/figures{query}", key=key)["items"]}
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_list_figures(lab: Lab) -> None:
     """Hours, availability and response time agree with the ledger and the results; a restart does not reset the start of a state."""
     coordinator = lab.coordinator().start()
@@ -84,7 +84,7 @@ def test_list_figures_ranges(lab: Lab) -> None:
               {m["id"]: outages[m["id"]] for m in seen}, "the seconds of outage")
 
 
-@needs()
+@needs("virtual")
 def test_status_notifications(lab: Lab) -> None:
     """The status counts the monitors whose outage would reach nobody, for each key its own."""
     coordinator = lab.coordinator().start()

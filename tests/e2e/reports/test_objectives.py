@@ -32,7 +32,7 @@ def report(c: Coordinator, service: str) -> dict[str, Any]:
     return next(i for i in items if i["name"] == service)
 
 
-@needs(seconds=60)
+@needs("virtual", seconds=6)
 def test_objectives(lab: Lab) -> None:
     """An outage burns the budget: the alert is routed, acknowledged and explained, survives a kill -9, and closes with an exclusion."""
     receiver, clock = Receiver(lab), WallClock(lab, "fixed", START - round(time.time()))
@@ -98,7 +98,7 @@ def test_objectives(lab: Lab) -> None:
     equal([o["name"] for o in c.api.items(f"{V1}/objectives")], ["everything"], "what is left")
 
 
-@needs("slow", seconds=60)
+@needs("virtual")
 def test_objective_exhausted(lab: Lab) -> None:
     """The alert shows the current budget without a message for each count. One message says that it is used up, also across a restart."""
     receiver, clock = Receiver(lab), WallClock(lab, "fixed", START - round(time.time()))

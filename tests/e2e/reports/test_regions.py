@@ -77,7 +77,7 @@ def test_region_status(lab: Lab) -> None:
     wait_for(lambda: w.of_monitor("wiki")["virginia"]["verdict"] == "none", "no result from the lost probe", 30)
 
 
-@needs("slow", seconds=30)
+@needs("virtual", seconds=6)
 def test_region_partly_silent(lab: Lab) -> None:
     """A region with two probes is not healthy while the monitors of its lost probe lack results."""
     c = lab.coordinator().start()

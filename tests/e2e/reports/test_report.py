@@ -47,7 +47,7 @@ def pass_seconds(seconds: float) -> None:
     wait_for(lambda: time.time() > end, "time to pass", seconds + 60)
 
 
-@needs("idle", "slow", seconds=60)
+@needs("idle", "virtual")
 def test_report(lab: Lab) -> None:
     """An outage, a pause, a maintenance and a killed coordinator are in the ledger to the second, and in the report of the month."""
     clock = noon_of(lab, DAY)
@@ -135,7 +135,7 @@ def test_report(lab: Lab) -> None:
     equal([i["monitors"] for i in json.loads(run("-o", "json", *report, "--by", "service"))["items"] if i["name"] == "=checkout"], [1], "its service")
 
 
-@needs("idle", seconds=30)
+@needs("idle", "virtual")
 def test_report_clock(lab: Lab) -> None:
     """The coordinator's clock is set an hour forward, and back: an hour that nobody lived is not watched, and nothing older is lost."""
     clock, began = WallClock(lab, "coordinator"), time.monotonic()

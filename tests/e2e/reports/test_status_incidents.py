@@ -13,7 +13,7 @@ from lab import Lab, check, equal, read, write
 from needs import needs
 
 
-@needs(seconds=5)
+@needs("virtual")
 def test_status_incidents(lab: Lab) -> None:
     """An incident keeps its URL through edits, on a page's own host and on a private page; an export has all of them, and no removed one."""
     c = lab.coordinator().start()
@@ -66,7 +66,7 @@ def test_status_incidents(lab: Lab) -> None:
     equal([visit(c, f"/s/acme/{file}").status for file in (os.path.basename(secret), "history.html")], [404, 404], "without the secret")
 
 
-@needs(seconds=5)
+@needs("virtual")
 def test_status_incident_commands(lab: Lab) -> None:
     """The commands say what they did to which incident, a long history does not block changes, and a prune counts what it would delete."""
     c = lab.coordinator().start()

@@ -25,7 +25,7 @@ from needs import needs
 from peers import Nginx, certificates
 
 
-@needs(check=True)
+@needs("virtual", check=True)
 def test_status_page_outage(lab: Lab) -> None:
     """The page follows the quorum within seconds, in all its forms; a notice stands beside what was measured, and does not change it."""
     coordinator, site = set_up(lab)
@@ -56,7 +56,7 @@ def test_status_page_outage(lab: Lab) -> None:
     equal(len(coordinator.api.must("GET", f"{V1}/status-pages/acme")["notices"][0]["texts"]), 2, "texts of the one notice")
 
 
-@needs()
+@needs("virtual")
 def test_status_page_unknown(lab: Lab) -> None:
     """What nobody observes is not green: a paused monitor, a word that fits no monitor, silent probes, and a coordinator that has just started."""
     coordinator, _ = set_up(lab)
@@ -80,7 +80,7 @@ def test_status_page_unknown(lab: Lab) -> None:
     equal(headline(page(coordinator, "acme")), "Status unknown: Shop", "the headline after a restart")
 
 
-@needs()
+@needs("virtual")
 def test_status_page_private(lab: Lab) -> None:
     """A private page is found by its whole address only, no cache and no log keeps it, and another address takes its place at once."""
     coordinator, _ = set_up(lab, log_level="debug")
@@ -101,7 +101,7 @@ def test_status_page_private(lab: Lab) -> None:
     equal(visit(coordinator, path + "badge.svg").status, 404, "a file at the old address")
 
 
-@needs()
+@needs("virtual")
 def test_status_page_host(lab: Lab) -> None:
     """At a host name of its own there is the page and nothing else; only an operator gives one, and never the coordinator's."""
     coordinator, _ = set_up(lab, url="https://monitor.example:7443")
@@ -143,7 +143,7 @@ def test_status_page_front(lab: Lab) -> None:
         equal(headline(answer), "All systems operational", "the headline")
 
 
-@needs()
+@needs("virtual")
 def test_status_page_rights(lab: Lab) -> None:
     """A customer's key manages the customer's pages and learns of no others; a responder writes notices only."""
     coordinator, _ = set_up(lab)
@@ -200,7 +200,7 @@ def test_status_page_errors(lab: Lab) -> None:
     check(headline(text) == "ページが見つかりません" and "ステータスページはありません" in text, text)
 
 
-@needs()
+@needs("virtual")
 def test_status_page_export(lab: Lab) -> None:
     """The files work on another host; when the coordinator is away, they say that they are old. `quorate apply` makes pages, too."""
     coordinator, _ = set_up(lab)

@@ -206,7 +206,7 @@ def test_status_mails_wait(lab: Lab) -> None:
     look(browser, "mails-wait")
 
 
-@needs("slow", seconds=60)
+@needs("virtual")
 def test_status_mails_wait_for_page(lab: Lab) -> None:
     """News that follows a burst of six emails is reported as waiting."""
     c, sender, mails = start_with_sender(lab, 250)

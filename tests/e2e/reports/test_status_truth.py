@@ -29,7 +29,7 @@ def ledger(c: Coordinator, monitor: str) -> list[str]:
     return [span["state"] for span in c.api.items(f"{V1}/monitors/{monitor}/ledger") if span["state"] != "not_watched"]
 
 
-@needs(seconds=40)
+@needs("virtual")
 def test_outage_before_maintenance(lab: Lab) -> None:
     """With and without an alert, an outage lasts into a window until the site works; a failure that begins within it is maintenance."""
     c, site = set_up(lab)

@@ -20,7 +20,7 @@ def events(folder):
         return db.execute("SELECT sequence, type FROM event ORDER BY sequence").fetchall()
 
 
-@needs(check=True, seconds=40)
+@needs("virtual", check=True, seconds=6)
 def test_backup_restore(lab):
     """A backup of the running coordinator, restored on a new machine: probes are back without joining, the open alert is the same, and what comes next is new to every receiver."""
     receiver = Receiver(lab)
@@ -166,7 +166,7 @@ def test_restore_revocations(lab: Lab) -> None:
         cli(command)
 
 
-@needs(seconds=25)
+@needs("virtual")
 def test_backup_several(lab):
     """Regular backups: the newest are kept, and a failure reaches the channels and `quorate status` until the next success."""
     receiver = Receiver(lab)
@@ -210,7 +210,7 @@ def test_backup_several(lab):
         equal(sorted(os.listdir(folder), reverse=True), names[:i + 1][-2:], "the last two that were made")
 
 
-@needs(seconds=12)
+@needs("virtual")
 def test_backup_invalid_config(lab: Lab) -> None:
     """A regular backup that fails on a typo in coordinator.yml is reported like any other failure."""
     coordinator = lab.coordinator().start()

@@ -98,7 +98,7 @@ def try_all(lab: Lab, original: Original, chosen: list[Damage]) -> None:
     equal(set(outcomes) - {UNDETECTABLE}, {STOPPED, NOTIFIED, FROM_MEMORY}, "the outcomes")
 
 
-@needs(seconds=20)
+@needs("virtual", seconds=11)
 def test_damaged_alerts(lab: Lab) -> None:
     """Damage in alerts or events stops the start, or is notified and does not hide a new outage: one case for each way to find it."""
     original = Original(lab)
@@ -109,7 +109,7 @@ def test_damaged_alerts(lab: Lab) -> None:
         "alert: lost row", "event: lost row", "alert_open: flipped bit")])
 
 
-@needs(seconds=20)
+@needs("virtual")
 def test_damaged_alerts_stay_reported(lab: Lab) -> None:
     """A stream names the damage that it cannot replay, and a restart is not taken for a repair."""
     original, receiver, clock = Original(lab), Receiver(lab), WallClock(lab, "copy")

@@ -90,7 +90,7 @@ def start_with_key(c: Coordinator, key: str) -> None:
     c.api.key = key
 
 
-@needs("slow", seconds=25)
+@needs("slow", "virtual", seconds=11)
 def test_installation_files(lab: Lab) -> None:
     """Every file of the state directory: missing, empty, damaged, and from another installation."""
     documented = set(re.findall(r"/var/lib/quorate-coordinator/(\S+)", read(ROOT + "/docs/man/quorate-coordinator.8").split(".Sh FILES")[1]))
@@ -132,7 +132,7 @@ def test_installation_files(lab: Lab) -> None:
             attempt([name], fault, outcomes[i])
 
 
-@needs(seconds=28)
+@needs("virtual")
 def test_installation_lost_door_keys(lab: Lab) -> None:
     """New door keys are notified, and reported across restarts until the operator accepts them."""
     receiver = Receiver(lab)
@@ -188,7 +188,7 @@ def test_installation_not_mounted(lab: Lab) -> None:
     wait_for(lambda: len(service.paths) > requests, "a request")
 
 
-@needs(seconds=8)
+@needs("virtual")
 def test_installation_deleted_while_running(lab: Lab) -> None:
     """A change is not confirmed into a file that the next start would not find."""
     receiver = Receiver(lab)

@@ -57,7 +57,7 @@ def test_installation_restore_without_keys(lab: Lab) -> None:
         host.stop()
 
 
-@needs("slow", seconds=10)
+@needs("virtual", seconds=8)
 def test_installation_restore_after_rotation(lab: Lab) -> None:
     """A restore keeps the later keys of its installation, and no others. On a new host, the printed steps work."""
     c, backup, keyless = in_use(lab), lab.file("backup"), lab.file("keyless")

@@ -112,7 +112,7 @@ def test_postgresql_way_back(lab):
     each_sample(lab, "objects-postgresql.tar.xz", write_postgresql, test)
 
 
-@needs(seconds=15)
+@needs("virtual")
 def test_damaged_table(lab):
     """Damage that does not stop the start shows in `status`, and is sent to the channels."""
     receiver = Receiver(lab)

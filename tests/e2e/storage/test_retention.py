@@ -59,7 +59,7 @@ def survives_wrong_clocks(lab: Lab, **conf: str) -> None:
         equal(len(c.api.items(f"{V1}/mutes")), 1, f"mutes after {offset_s} s")
 
 
-@needs(seconds=40)
+@needs("virtual", seconds=8)
 def test_retention_clock(lab: Lab) -> None:
     """A clock that is ten years ahead or behind, at a start or while running, deletes no result, audit entry or mute; `status` shows it."""
     survives_wrong_clocks(lab)

@@ -37,7 +37,7 @@ def test_start_up_lost_state(lab: Lab) -> None:
     equal(c.start().api.items("/api/v1/regions"), [], "regions of a new installation")
 
 
-@needs()
+@needs("virtual")
 def test_start_up_damaged_results(lab: Lab) -> None:
     """A damaged results.db is sent to the channels, and shows in `status` until the operator removes it."""
     receiver = Receiver(lab)
