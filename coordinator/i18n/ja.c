@@ -734,8 +734,6 @@ const struct translation catalog_ja[] = {
 	{"method %s is not allowed here; accepted: %s", "メソッド %s はここでは使えません。指定できる値：%s"},
 	{"there is no such path; /api/v1/openapi.json lists all paths",
 		"このパスはありません。すべてのパスは /api/v1/openapi.json に記載されています"},
-	{"query parameter defaults: '%.64s'; accepted: %s",
-		"クエリパラメーター defaults：'%.64s'。指定できる値：%s"},
 	{"unknown query parameter '%.64s'; accepted: %s",
 		"クエリパラメーター '%.64s' は使えません。指定できる値：%s"},
 	{"the request comes from '%.200s'; accepted: a page at '%.200s'; behind a proxy, url in coordinator.yml must be set to the address that browsers use",

@@ -31,8 +31,9 @@ MUST_CHECK int join_state_read(
 MUST_CHECK int join_state_write(
 	const char *state_dir, const struct join_state *j, char why[TOKEN_WHY_SIZE]);
 /* Adds to CONF what it does not have: the name, and the coordinator if there are no addresses. A
- * probe that joined for one organization checks for no other. Returns 0; or JOINED_ABSENT and WHY if
- * the name is missing; or -1 and WHY if the file is damaged, or the two contradict each other. */
+ * probe that joined for one organization checks for no other. Returns 0; or JOINED_ABSENT and WHY
+ * if the name is missing; or -1 and WHY if the file is damaged, or the two contradict each
+ * other. */
 MUST_CHECK int join_state_complete(struct probe_conf *conf, char why[TOKEN_WHY_SIZE]);
 
 /*

@@ -103,8 +103,8 @@ const struct receivers *registry_next_receivers(struct registry *r, const struct
 /*
  * IN: {"channels", "groups", "routes", "rotas", "people", "senders"}, which replace all that
  * ORGANIZATION has; with "revision", only if this is the present one. Rotas, people and senders
- * stay if IN has no member for them, so that a script for channels removes nobody. The caller has checked
- * the keys of the channels. With ONLY_CHECK nothing is stored, and DONE is not called.
+ * stay if IN has no member for them, so that a script for channels removes nobody. The caller
+ * has checked the keys of the channels. With ONLY_CHECK nothing is stored, and DONE is not called.
  */
 MUST_CHECK int registry_set_receivers(struct registry *r, const char *organization,
 	const json_t *in, bool only_check, struct problems *p, registry_done_fn done, void *arg);
