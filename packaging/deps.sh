@@ -72,7 +72,7 @@ done
 [ -n "$unavailable" ] || give_up "apt-get failed"
 echo "make: apt cannot install:$unavailable" >&2
 case $unavailable in
-*clang*-22* | *libclang-rt-22*)
+*clang*-22*)
     echo "    Debian has Clang 22 in its security suite. Add it to apt's sources (on Debian 12: bookworm-security), and run make again." >&2
     echo "    With another GCC 16 or Clang 22, run: make CC=COMMAND" >&2 ;;
 *) echo "    Add a source with these packages to apt, or install them in another way, and run make again." >&2 ;;

@@ -17,6 +17,16 @@ out=$(without_apt) || fail "without apt: $out"
 ! out=$(without_apt PKG_CONFIG_LIBDIR="$dir" PKG_CONFIG_PATH=) || fail "missing libraries were not noticed"
 case $out in *"has no apt"*"libnanomsg-dev (pkg-config module nanomsg)"*) ;; *) fail "missing libraries are not named: $out" ;; esac
 
+# This mock of apt lacks Debian's security suite.
+mkdir "$dir/apt"
+printf '#!/bin/sh\ncase "$*" in *clang-22*) exit 100 ;; esac\n' >"$dir/apt/apt-get"
+printf '#!/bin/sh\n' >"$dir/apt/dpkg-query"
+printf '#!/bin/sh\necho 0\n' >"$dir/apt/id"
+chmod +x "$dir"/apt/*
+! out=$(cd "$dir" && PATH="$dir/apt:$PATH" sh "$root/packaging/deps.sh" zsh clang-22 fish 2>&1) || fail "apt's failure was not noticed"
+case $out in *"apt cannot install: clang-22
+"*bookworm-security*) ;; *) fail "the package that apt lacks is not named: $out" ;; esac
+
 # Mocks of other machines.
 mkdir "$dir/mac" "$dir/arm"
 printf '#!/bin/sh\necho Darwin\n' >"$dir/mac/uname"
