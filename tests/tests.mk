@@ -14,7 +14,7 @@ UNIT        := $(call program,$(UNIT_SRC))
 UNIT_PLAIN  := $(filter-out $(call needing,),$(UNIT))
 FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
 SIMULATORS  := $(addprefix $(BUILD)/tests/,fleet lease planner)
-SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/operations/*/*.[ch] tests/lint/analyzer/*.h tests/lint/analyzer/*/*/*.h)
+SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/operations/*/*.[ch] tests/e2e/clock/*.[ch] tests/lint/analyzer/*.h tests/lint/analyzer/*/*/*.h)
 
 .PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-histories check-slow check-libraries check-all \
 	check-chroot check-source-stage ci-deps test-programs unit unit-light unit-namespaces sim scenarios situations models fleet year leases planner planner-laws fuzz fuzz-run fuzz-replay coverage lint format pages
@@ -80,7 +80,8 @@ endif
 # Without sanitizers, a run of all tests has their small sizes (tests/unit/size.h).
 export SMALL ?= $(if $(SANITIZE)$(FULL)$(T),,$(if $(filter check unit,$(MAKECMDGOALS)),1))
 # ASan's default of 256 MB of freed memory takes up to a fifth of a test's time, in page faults and cache misses.
-export ASAN_OPTIONS ?= $(if $(FULL),,quarantine_size_mb=$(if $(SMALL),2,16))
+# Long stacks of allocations take a tenth.
+export ASAN_OPTIONS ?= $(if $(FULL),,quarantine_size_mb=$(if $(SMALL),2,16):malloc_context_size=5)
 unit: $(if $(T),$(filter %/$(T),$(UNIT)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic
 	$(Q)bash tests/runner/run.sh $^
 unit-light: $(filter-out $(addprefix %/,$(shell grep '^[a-z]' tests/runner/heavy-programs)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic

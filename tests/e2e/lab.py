@@ -7,6 +7,7 @@ Used by the end-to-end tests and by the demo.
 """
 import contextlib
 import errno
+import functools
 import glob
 import gzip
 import http.client
@@ -17,6 +18,7 @@ import shutil
 import signal
 import socket
 import sqlite3
+import ssl
 import subprocess
 import tempfile
 import time
@@ -410,6 +412,13 @@ class Coordinator(Child):
         return self.api.must("GET", "/api/v1/status")
 
 
+@functools.cache
+def one_root() -> str:
+    """One of the system's certificate authorities. To load all of them would be three quarters of the work of a probe in most tests."""
+    bundle = read(ssl.get_default_verify_paths().cafile)
+    return bundle[:bundle.index("-----END CERTIFICATE-----")] + "-----END CERTIFICATE-----\n"
+
+
 class Probe(Child):
     def __init__(self, lab, name, token, link, prefix=(), env=None, **conf):
         self.dir = os.path.join(lab.dir, name)
@@ -422,6 +431,7 @@ class Probe(Child):
         }
         write(self.path, json.dumps(self.conf, indent=1) + "\n")
         super().__init__(lab, name, [os.path.join(BUILD, "quorate-probe"), "-c", self.path], env=env, prefix=prefix)
+        self.env.setdefault("SSL_CERT_FILE", write(os.path.join(lab.dir, name + "-root.pem"), one_root()))
 
 
 class Lab:
@@ -439,7 +449,8 @@ class Lab:
         self.env = {
             "PATH": SYSTEM_PATH, "HOME": self.dir, "LANG": "C.UTF-8", "RUNTIME_DIRECTORY": self.dir,
             # With the default quarantine of 256 MB, a short test never reuses memory, and pays for each new page.
-            "ASAN_OPTIONS": f"log_path={report}:exitcode=77:quarantine_size_mb=16",
+            # Long stacks of allocations cost a tenth of the time.
+            "ASAN_OPTIONS": f"log_path={report}:exitcode=77:quarantine_size_mb=16:malloc_context_size={30 if os.environ.get('FULL') else 5}",
             "LSAN_OPTIONS": f"log_path={report}:exitcode=77:print_suppressions=0:suppressions={ROOT}/tests/e2e/leaks.suppress",
             "TSAN_OPTIONS": f"log_path={report}",
             "UBSAN_OPTIONS": f"log_path={report}:print_stacktrace=1:halt_on_error=1",

@@ -163,6 +163,7 @@ layer == "" { next }
 	code = $0
 	gsub(/\/\*.*(\*\/|$)|\/\/.*$|^[ \t]*\*.*$/, "", code)
 	if (FILENAME != "proto/base/clock.c" && FILENAME != "tests/unit/virtual_time.h" && FILENAME != "tests/whole/machine.c" &&
+		FILENAME !~ /^tests\/e2e\/clock\// &&
 		code ~ /(^|[^A-Za-z0-9_])((clock_gettime|gettimeofday)[ ]*\(|time[ ]*\((NULL|0|&))/)
 		fault("only proto/base/clock.c asks for the time")
 	if (layer ~ /^coordinator\/core/ &&

@@ -119,6 +119,7 @@ step "figures of the README" python3 tests/bench/page.py --check
 if [ "${LINT:-}" != quick ]; then
     step "ansible collection" sh tests/systems/ansible.sh
     step "clang-tidy, and its test" tidy
+    [ ! -s $stamps/omitted ] || echo "  not run: clang-tidy on $(wc -l <$stamps/omitted) files that are as in the newest release"
 fi
 echo "$passed passed, $failed failed"
 [ $failed = 0 ]

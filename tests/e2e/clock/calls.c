@@ -65,7 +65,8 @@ int clock_gettime(clockid_t id, struct timespec *out)
 	int64_t ns = clock_virtual_ns();
 
 	/* The probe finds the offset of the two clocks by their common ticks. */
-	ns += (is_wall ? shared->wall_ahead_ns + *wall_offset_s * SECOND_NS : 0) - (is_coarse ? ns % 1'000'000 : 0);
+	ns += (is_wall ? shared->wall_ahead_ns + *wall_offset_s * SECOND_NS : 0) -
+	      (is_coarse ? ns % 1'000'000 : 0);
 	*out = (struct timespec){.tv_sec = ns / SECOND_NS, .tv_nsec = ns % SECOND_NS};
 	return 0;
 }

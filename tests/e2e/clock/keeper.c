@@ -164,7 +164,8 @@ static void *keep([[maybe_unused]] void *arg)
 		}
 		pause_ns = next_ns != NEVER ? PAUSE_MIN_NS : pause_ns * 2;
 		pause_ns = pause_ns < PAUSE_MAX_NS ? pause_ns : PAUSE_MAX_NS;
-		clock_nanosleep(CLOCK_MONOTONIC, 0, &(struct timespec){.tv_nsec = pause_ns}, nullptr);
+		clock_nanosleep(
+			CLOCK_MONOTONIC, 0, &(struct timespec){.tv_nsec = pause_ns}, nullptr);
 	}
 	return nullptr;
 }
