@@ -334,8 +334,8 @@ static void announce_withheld(void *arg)
 	all->results_withheld = false;
 }
 
-/* A full disk stops the results with the same sentence. Their problem is announced only if it
- * outlasts that of the disk. */
+/* A full disk stops the results too. Their problem is announced only if it outlasts that of the
+ * disk. */
 void own_problems_follow_store(struct own_problems *all, enum store_part part)
 {
 	const char *detail = all->c->store_problem[part];
@@ -345,8 +345,7 @@ void own_problems_follow_store(struct own_problems *all, enum store_part part)
 		timer_set(&all->outlast, REVIEW_MS);
 	if (part == STORE_PART_RESULTS) {
 		timer_stop(&all->outlast);
-		all->results_withheld =
-			detail && text_same(detail, all->c->store_problem[STORE_PART_DISK]);
+		all->results_withheld = detail && store_is_full(all->c->store);
 		if (detail ? all->results_withheld : was_withheld)
 			return;
 	}

@@ -103,6 +103,11 @@ bool store_is_unreachable(const struct store *store, enum store_part part)
 	       (part == STORE_PART_RESULTS && store->unreachable[QUEUE_RESULTS]);
 }
 
+bool store_is_full(const struct store *store)
+{
+	return store->level == DISK_CLOSED;
+}
+
 bool store_is_verified(const struct store *store)
 {
 	return verifier_has_result(store->verifier);

@@ -92,6 +92,8 @@ bool store_needs_restore(const char *detail);
 bool store_is_unreachable(const struct store *store, enum store_part part);
 /* Whether the integrity check has had a result since the start. */
 bool store_is_verified(const struct store *store);
+/* Whether the disk is so full that no results are written. */
+bool store_is_full(const struct store *store);
 
 /*
  * Opens the store at LOCATION: "sqlite:" and a directory, which is created if it is missing, or "memory:".

@@ -211,6 +211,8 @@ def test_disk_ladder(lab):
 
     leave_free(folder, 2)
     wait_warning("results are not written")
+    leave_free(folder, 1)  # so that the problem of the results has another figure
+    wait_for(lambda: "part=results" in coordinator.text(), "the problem of the results")
     wait_for(lambda: first not in [r["started_at"] for r in results()] or None, "the oldest result to go", 10)
     wait_for(lambda: readiness(coordinator) == "degraded: store" or None, "/readyz to say so", 15)
     equal(coordinator.api.call("POST", "/api/v1/regions", {"name": "nowhere-1"}).status, 201, "registering at 2 %")

@@ -100,20 +100,8 @@ static void assert_no_option_is_added(char *call)
 	assert_false(args_has(&args, "url"));
 }
 
-/* Most imported texts do not reach a command, so their scripts repeat, and need only one shell. */
-static bool is_new(const char *commands)
-{
-	static json_t *seen;
-
-	seen = seen ? seen : json_object();
-	return !json_object_get(seen, commands) &&
-	       json_object_set_nocheck(seen, commands, json_null()) == 0;
-}
-
 static void assert_is_harmless(char *commands)
 {
-	if (!is_new(commands))
-		return;
 	char *script = mem_printf("%s%s", prelude, commands), *calls = run_shell(script),
 	     *rest = calls;
 
