@@ -135,7 +135,7 @@ void alert_init(struct alert *a)
 	complete_enums(a);
 }
 
-bool alert_decode(const json_t *document, struct alert *out)
+bool alert_decode_unchanged(const json_t *document, struct alert *out)
 {
 	struct problems problems;
 
@@ -143,6 +143,13 @@ bool alert_decode(const json_t *document, struct alert *out)
 	bool valid = schema_decode(&alert_schema, SCHEMA_WIRE, document ? document : json_null(),
 			     out, &problems) == 0;
 	complete_enums(out);
+	return valid;
+}
+
+bool alert_decode(const json_t *document, struct alert *out)
+{
+	bool valid = alert_decode_unchanged(document, out);
+
 	alert_former_complete(out);
 	return valid;
 }

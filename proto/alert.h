@@ -156,6 +156,8 @@ void alert_init(struct alert *a);
 /* DOCUMENT may be NULL, or lack any member. Returns whether all of its members were valid; OUT
  * needs alert_clear() in any case. */
 bool alert_decode(const json_t *document, struct alert *out);
+/* The same without the fields that alert_former.h derives, for an alert that is stored again. */
+bool alert_decode_unchanged(const json_t *document, struct alert *out);
 void alert_clear(struct alert *a);
 /* The document as a new reference, and as text that the caller frees. A has a kind. */
 json_t *alert_encode(const struct alert *a);

@@ -21,7 +21,7 @@ struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_
 {
 	struct alert doc;
 
-	if (!alert_decode(document, &doc))
+	if (!alert_decode_unchanged(document, &doc))
 		log_warning("alert.incomplete case=%s", log_quote(doc.case_id));
 	if (doc.kind == ALERT_KIND_COUNT || !doc.case_id ||
 		strlen(doc.case_id) != ALERT_CASE_SIZE - 1 || id_is_zero(alert_subject_id(&doc))) {
