@@ -5,9 +5,12 @@
  * fifths of the time of a short command. This makes it search those of all other modules.
  */
 #include <link.h>
-#include <sanitizer/lsan_interface.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* As in <sanitizer/lsan_interface.h>, which Clang has only with its runtime package. */
+void __lsan_register_root_region(const void *begin, size_t size);
+const char *__lsan_default_options(void);
 
 const char *__lsan_default_options(void)
 {
