@@ -140,8 +140,11 @@ check-e2e-parts:
 	+$(Q)$(MAKE) --keep-going unit-namespaces; failed=$$?; $(MAKE) e2e SET=e2e && exit $$failed
 check-services:
 	+$(call suite,e2e SET=services)
+# CI has the optimized objects of the packages, with which the histories take less time, and need no quick build.
+PLAIN_BUILD := $(if $(PACKAGED),build/packaged,build/quick)
+PLAIN       := $(if $(PACKAGED),QUICK= BUILD=$(PLAIN_BUILD) OBJECTS_FROM=$(PACKAGED) CFLAGS=-O1,QUICK=1)
 check-histories:
-	+$(Q)bash tests/runner/summary.sh $@ $(MAKE) --keep-going QUICK=1 situations whole-pairs whole-waking whole-incidents whole-mutants compare HISTORIES=100
+	+$(Q)bash tests/runner/summary.sh $@ $(MAKE) --keep-going $(PLAIN) situations whole-pairs whole-waking whole-incidents whole-mutants compare HISTORIES=100
 check-slow:
 	+$(call suite,e2e SET=slow)
 LIBRARIES ?= debian-13
@@ -188,8 +191,8 @@ check-all:
 
 # ---- the sources
 lint: | build/deps/lint build/web/openapi.d.ts
-	+$(Q)$(MAKE) SANITIZE= QUICK=1 BUILD=build/quick all
-	$(Q)BUILD=build/quick bash tests/runner/summary.sh $@ sh tests/lint/lint.sh $(SOURCES)
+	+$(Q)$(MAKE) SANITIZE= $(PLAIN) BUILD=$(PLAIN_BUILD) all
+	$(Q)BUILD=$(PLAIN_BUILD) bash tests/runner/summary.sh $@ sh tests/lint/lint.sh $(SOURCES)
 format:
 	$(Q)clang-format -i $(SOURCES)
 	$(Q)[ ! -e build/web/.packages ] || sh tests/web/check.sh --write
