@@ -522,7 +522,7 @@ class Lab:
         """Registers a monitor; its id. It is a fast one, unless the test has the defaults."""
         seats = {"seats": 3} if len(coordinator.api.items("/api/v1/probes")) >= 3 else {}  # as many as there are
         period = "1s" if Pace.is_virtual or judges_times() else "3s"  # a busy machine can delay a response by a second
-        fast = {"interval": period, "timeout": period, "quorum": {**seats, "rounds": 2, "gap": "500ms"},
+        fast = {"interval": period, "timeout": "2s" if period == "3s" and more.get("interval") == "2s" else period, "quorum": {**seats, "rounds": 2, "gap": "500ms"},
                 "alert": {"flapping": {"changes": 0}}}  # many outages in a minute
         body = {"name": name, "type": type, "target": target, **({"quorum": seats} if Pace.has_defaults else fast), **more}
         return coordinator.api.must("POST", "/api/v1/monitors", body)["id"]

@@ -89,7 +89,7 @@ class Site(Outages):
         self.lab, self.address, name = lab, address, f"site {number}"
         self.taker = Taker(lab, address)
         self.port = self.taker.port
-        monitor = lab.monitor(coordinator, name, "tcp", self.taker.where, interval="2s", timeout="2s", quorum={"seats": seats, "rounds": 2, "gap": "500ms"}, **more)
+        monitor = lab.monitor(coordinator, name, "tcp", self.taker.where, interval="2s", quorum={"seats": seats, "rounds": 2, "gap": "500ms"}, **more)
         super().__init__(name, monitor, receiver)
 
     def fail(self) -> None:

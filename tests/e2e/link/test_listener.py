@@ -112,7 +112,7 @@ class Busy:
         self.all_up()
 
     def monitor(self, name, type, target, expect=None):
-        return self.lab.monitor(self.coordinator, name, type, target, interval="2s", timeout="2s", quorum={"seats": 2, "rounds": 2, "gap": "500ms"},
+        return self.lab.monitor(self.coordinator, name, type, target, interval="2s", quorum={"seats": 2, "rounds": 2, "gap": "500ms"},
                                 **({"expect": expect} if expect else {}))
 
     def all_up(self, timeout=60):

@@ -49,7 +49,7 @@ class Far:
                        for city, site in self.sites.items()]
         lab.wait_connected(self.coordinator, *self.probes, timeout=60)
         self.connected_s = seconds_since(began)
-        monitor = lambda *what, **more: lab.monitor(self.coordinator, *what, interval="2s", timeout="2s", **more)
+        monitor = lambda *what, **more: lab.monitor(self.coordinator, *what, interval="2s", **more)
         self.toggled = monitor("shop", "http", self.shop.url)
         self.monitors = [monitor(f"page {i}", "http", f"{self.steady.url}{i}") for i in range(3)]
         self.monitors.append(monitor("closed", "tcp", f"{HERE}:{free_port()}", expect={"port": "closed"}))

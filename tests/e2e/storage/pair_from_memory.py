@@ -65,7 +65,7 @@ class FromMemory:
     def add_monitors(self) -> None:
         active = self.pair.first
         active.api.must("POST", f"{V1}/organizations", {"name": "night"})
-        monitors = [self.lab.monitor(active, name, "http", site.url, interval="2s", timeout="2s", organization="night" if name == "called" else "default")
+        monitors = [self.lab.monitor(active, name, "http", site.url, interval="2s", organization="night" if name == "called" else "default")
                     for name, site in self.sites.items()]
         job = active.api.must("POST", f"{V1}/monitors", {"name": "backup", "heartbeat": "30d"})["id"]
         self.job_url = active.api.must("GET", f"{V1}/monitors/{job}/heartbeat")["address"]

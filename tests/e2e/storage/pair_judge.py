@@ -56,7 +56,7 @@ def watch(lab: Lab, coordinators: list[Coordinator], sites: dict[str, Site]) -> 
     for coordinator in coordinators:
         for name, site in sites.items():
             wait = {"alert": {"wake_after": f"{LONG_WAIT_S}s"}} if name == LONG_WAIT else {}
-            lab.monitor(coordinator, name, "http", site.url, interval="2s", timeout="2s", **wait)
+            lab.monitor(coordinator, name, "http", site.url, interval="2s", **wait)
     for coordinator in coordinators:
         for name in sites:
             lab.wait_state(coordinator, name, "up", 60)
