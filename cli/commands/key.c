@@ -27,7 +27,10 @@ static json_t *request(const struct args *args)
 		args_value(args, "role"), "owner", args_value(args, "owner"), "purpose",
 		args_value(args, "purpose"), "user", args_value(args, "user"));
 
-	add_all(body, "organizations", args, "org");
+	if (args_nth(args, "org", 1))
+		add_all(body, "organizations", args, "org");
+	else if (args_value(args, "org"))
+		json_object_set_new(body, "organization", json_string(args_value(args, "org")));
 	add_all(body, "networks", args, "network");
 	if (args_value(args, "expires"))
 		json_object_set_new(
