@@ -354,6 +354,8 @@ first_results:
   version_added: 0.11.0
 """
 
+import json
+
 from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiError, Client, argument_spec, path_of
 from ansible_collections.quorate.quorate.plugins.module_utils.numeric import with_numbers
 from ansible_collections.quorate.quorate.plugins.module_utils.unlogged import UnloggedModule
@@ -412,12 +414,30 @@ def without_none(value):
     return value
 
 
+def credential_of(value):
+    """A text, or {secret: NAME}. Ansible turns a template that gives JSON into a mapping or a list."""
+    if isinstance(value, dict) and list(value) == ["secret"]:
+        return value
+    return json.dumps(value, ensure_ascii=False) if isinstance(value, (dict, list)) else str(value)
+
+
+def names_in(value):
+    """The names of secrets in the request VALUE. They are no credentials, and error messages need them."""
+    if isinstance(value, list):
+        return [name for item in value for name in names_in(item)]
+    if not isinstance(value, dict):
+        return []
+    if list(value) == ["secret"]:
+        return [str(value["secret"])]
+    return [name for item in value.values() for name in names_in(item)]
+
+
 def described(params):
     """The monitor as the API takes it."""
     monitor = without_none(dict((f, params[f]) for f in FIELDS))
-    for name, value in monitor.get("request", {}).items():
-        if REQUEST[name]["type"] == "raw" and not isinstance(value, dict):  # a text, or {secret: NAME}
-            monitor["request"][name] = str(value)
+    for name in monitor.get("request", ()):
+        if REQUEST[name]["type"] == "raw":
+            monitor["request"][name] = credential_of(params["request"][name])
     return dict(monitor, **(params["options"] or {}))
 
 
@@ -503,6 +523,8 @@ def main():
     )
     module = UnloggedModule(argument_spec=spec, supports_check_mode=True,
                             required_if=[("state", "present", ("type", "target"))])
+    request = module.params["request"] or {}
+    module.no_log_values.difference_update(names_in(request), [str((request.get("auth") or {}).get(key)) for key in ("user", "scheme")])
     try:
         client = Client(module.params)
         module.exit_redacted(**(present if module.params["state"] == "present" else absent)(client, module))

@@ -88,6 +88,22 @@ def test_ansible_monitor(lab):
     equal([m["name"] for m in c.api.items("/api/v1/monitors")], ["the database"], "what is left")
 
 
+@needs(seconds=6)
+def test_ansible_request(lab):
+    """The module monitor has each option of request. A body that Ansible has parsed stays JSON, and errors name a missing secret."""
+    c, socket, _, _ = coordinator_and_ways(lab)
+    lab.secret(HEADER)
+    shop = {"name": "shop", "type": "http", "target": "https://shop.example.com/", **socket}
+    results = local(lab, [(MONITOR, {**shop, "request": {"method": "POST", **request}}) for request in (
+        {"body": {"query": None}, "auth": {"user": "o", "password": HEADER}}, {"body": {"secret": "shop-order-body"}, "auth": {"user": "o", "password": HEADER}})], "--diff")
+    equal(outcome(results), ["changed", "failed"], "the tasks")
+    check(HEADER not in str(results), "a password is shown")
+    says(results[1], "there is no secret 'shop-order-body'")
+    request = {"method": "POST", "body": '{"query": null}', "auth": {"user": "o", "password": HEADER}}
+    [planned] = c.api.must("POST", "/api/v1/apply", {"monitors": [{"name": "shop", "http": shop["target"], "request": request}], "dry_run": True})["items"]
+    equal(planned["kind"], "unchanged", "what is stored")
+
+
 @needs("slow", seconds=20)
 def test_ansible_probe(lab):
     """The module probe: a registered probe gets a join string once, or anew when asked; it is drained; nobody waits for it for ever."""
