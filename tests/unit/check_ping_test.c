@@ -175,6 +175,8 @@ static void a_router_tells_its_mtu_and_the_end_of_the_ttl(void **state)
 			strstr(r->detail, cases[i].says) == NULL)
 			fail_msg("%s %lld: %s: %s", cases[i].target, (long long)cases[i].size,
 				reason_code((enum reason)r->reason), r->detail);
+		if (r->reason == REASON_L3_TTL_EXCEEDED)
+			assert_string_equal(r->reported_by, strrchr(cases[i].says, ' ') + 1);
 	}
 }
 

@@ -221,6 +221,7 @@ static void a_refusal_is_told_from_silence(void **state)
 		const struct result *r = kit_run(&kit, m);
 		assert_reason(r, "udp.refused");
 		assert_non_null(strstr(r->detail, "reported by 127.0.0.1"));
+		assert_string_equal(r->reported_by, "127.0.0.1");
 		assert_bound("refusal, ms", r->duration_ms, 4000);
 	}
 }

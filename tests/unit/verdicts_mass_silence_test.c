@@ -108,6 +108,7 @@ static void find_cb(void *arg, const struct alert *alert)
 	json_decref(monitors);
 	assert_string_equal(alert->probe.name, "several probes");
 	assert_string_equal(alert->reason.code, "probe.sight");
+	assert_in_range(alert->probe.silent, 2, alert->probe.total);
 	snprintf(f->text, sizeof(f->text), "%s", alert->reason.text);
 }
 

@@ -6,7 +6,7 @@ from lab import check, equal, wait_for
 from needs import needs
 from peers import Receiver, Site
 
-FAST = {"timeout": "100ms", "quorum": {"seats": 3, "rounds": 1}}
+FAST = {"quorum": {"seats": 3, "rounds": 1}}
 
 
 @needs("virtual", check=True)
@@ -49,3 +49,16 @@ def test_explain(lab):
     seen += [json.dumps(get(f"{path}?audience=customer")) for path in (f"alerts/{case}", f"alerts/{case}/explain", f"monitors/{shop}/explain")]
     for text in seen:
         equal([name for name in probes if name in text], [], f"probes that a customer is shown in: {text}")
+
+
+@needs("virtual")
+def test_findings_are_fields(lab):
+    """An alert has the status of a failed response, and explain has the remedy for an address that the probe may not contact."""
+    site = Site(lab, rules="location /broken { return 503; }")
+    c = lab.coordinator().start()
+    lab.regions(c, ["inside", "outside"])
+    lab.wait_connected(c, lab.probe(c, "inside-1", "inside").start(), lab.probe(c, "outside-1", "outside", allow=["10.77.0.0/16"]).start())
+    lab.monitor(c, "shop", "http", site.url + "broken", regions=["inside"])
+    refused = lab.monitor(c, "intranet", "tcp", f"localhost:{site.port}", regions=["outside"], request={"family": "ipv4"})
+    equal(wait_for(lambda: c.alerts(kind="down"), "the alert")[0]["reason"]["status"], 503, "its status")
+    check('"127.0.0.1"' in wait_for(lambda: c.explain(refused).get("address_remedy"), "the remedy"), "the remedy names the address")

@@ -6,7 +6,7 @@ from lab import check, equal, wait_for
 from needs import needs
 from peers import Receiver, Site
 
-FAST = {"timeout": "100ms", "quorum": {"seats": 3, "rounds": 1}}
+FAST = {"quorum": {"seats": 3, "rounds": 1}}
 
 
 @needs("virtual", seconds=6)

@@ -55,7 +55,7 @@ def test_terminal_commands(lab: Lab) -> None:
             (quorate("monitor", "list"), [down, long, JAPANESE, "shop front", site.url + "front"], ""),
             (quorate("monitor", "show", down), [down], MEMO),
             (quorate("monitor", "show", long), [long], ""),
-            (quorate("monitor", "add", f"{new}{columns}", "--interval", "1s"), [f"{new}{columns}"], "503"),
+            (quorate("monitor", "add", f"{new}{columns}", "--interval", "3s"), [f"{new}{columns}"], "503"),
             (quorate("alert", "list"), [case, down], "503"),
             (quorate("alert", "show", case), [case, down], MEMO),
             (quorate("alert", "follow", "--after", "0", "--count", "1"), [case, down], "regions report down"),
