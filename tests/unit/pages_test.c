@@ -534,10 +534,13 @@ static void ansible_documentation(struct buf *page)
 
 		if (f->flags & FIELD_WIRE)
 			continue;
-		say(page, "      %s:\n        description: |-\n          %s\n        type: %s\n",
-			f->name, f->doc, type);
-		if (elements)
-			say(page, "        elements: %s\n", elements);
+		json_t *sentence = json_string(f->doc);
+		char *quoted = dump_json(sentence, JSON_ENCODE_ANY);
+
+		say(page, "      %s: {type: %s%s%s, description: %s}\n", f->name, type,
+			elements ? ", elements: " : "", elements ? elements : "", quoted);
+		free(quoted);
+		json_decref(sentence);
 	}
 }
 

@@ -85,163 +85,44 @@ options:
     type: dict
     suboptions:
       # made from the code: documentation
-      method:
-        description: |-
-          The HTTP method; only GET or HEAD for redirect.
-        type: str
-      headers:
-        description: |-
-          Request headers, sent as given.
-        type: dict
-      body:
-        description: |-
-          Request body.
-        type: raw
-      family:
-        description: |-
-          Address family to use; both: IPv4 and IPv6 are checked in parallel, and both must succeed.
-        type: str
-      addresses:
-        description: |-
-          Which addresses of the name are checked; any: the first that accepts a connection; all: each one, 16 at most.
-        type: str
-      other_hosts:
-        description: |-
-          Further hosts that get the same check and credentials, in the place of the host of connect_to, of server, or else of the target.
-        type: list
-        elements: str
-      verify:
-        description: |-
-          Whether certificates must be valid; their details are recorded either way.
-        type: bool
-      post_quantum:
-        description: |-
-          Whether the TLS ClientHello is as large as that of a browser, which has a post-quantum key. On by default for http, redirect, journey, websocket, and tls on port 443.
-        type: bool
-      auth:
-        description: |-
-          Authentication, sent only to the target's origin and to credential_hosts.
-        type: dict
-      client_certificate:
-        description: |-
-          Client certificate and private key (PEM, in one string), presented only to the target's origin and to credential_hosts, on request.
-        type: raw
-      credential_hosts:
-        description: |-
-          Hosts that receive the monitor's headers and other credentials, besides the target's origin: exact names, on any port.
-        type: list
-        elements: str
-      proxy:
-        description: |-
-          The HTTP proxy to use, by its name in the probe configuration; only probes that define it run the check.
-        type: str
-      connect_to:
-        description: |-
-          The host:port to connect to instead of the URL's; the request and TLS verification still use the URL's host.
-        type: str
-      http_version:
-        description: |-
-          HTTP version; auto: 2 if TLS negotiates it, else 1.1; 2 with http:// uses prior knowledge; 3: only QUIC for the target's origin.
-        type: str
-      compression:
-        description: |-
-          Whether to request a compressed body (gzip, deflate); the decompressed body is evaluated. On by default for http, unless expect.headers or a header Accept-Encoding or Range is given.
-        type: bool
-      cookies:
-        description: |-
-          Whether cookies are kept from one redirect to the next, as a browser would, and discarded after the check; on by default with follow: true, unless there is a Cookie header.
-        type: bool
-      packets:
-        description: |-
-          Packets per check.
-        type: int
-      packet_interval:
-        description: |-
-          Time between two packets.
-        type: str
-      size:
-        description: |-
-          Payload size in bytes, excluding headers of 28 (IPv4) or 48 (IPv6) bytes.
-        type: int
-      df:
-        description: |-
-          Whether packets must not be fragmented in transit.
-        type: bool
-      ttl:
-        description: |-
-          TTL of the packets, hop limit in IPv6; the system default if omitted.
-        type: int
-      source:
-        description: |-
-          The source address, which must belong to the probe; chosen by the system if omitted.
-        type: str
-      tls:
-        description: |-
-          Whether TLS starts immediately after connecting.
-        type: bool
-      starttls:
-        description: |-
-          The protocol that upgrades to TLS (STARTTLS); none if omitted.
-        type: str
-      server_name:
-        description: |-
-          The server name (SNI), which the certificate must match; the target's host if omitted.
-        type: str
-      alpn:
-        description: |-
-          Application protocols (ALPN) to offer, for example h2; the server must accept one.
-        type: list
-        elements: str
-      dialogue:
-        description: |-
-          What to expect and to send, step by step; [] for nothing. If omitted, a check of the open port 21, 25 or 587 without TLS expects the greeting ^220.
-        type: list
-        elements: dict
-      send:
-        description: |-
-          What to send. Over UDP, \xHH is a byte, and \r \n \t \0 \\ are as in C; an empty datagram if omitted.
-        type: raw
-      grpc_service:
-        description: |-
-          The service whose health is checked; the server as a whole if omitted.
-        type: str
-      directory:
-        description: |-
-          The RDAP bootstrap list that maps domains to registries (RFC 9224); IANA's if omitted.
-        type: str
-      whois:
-        description: |-
-          The WHOIS server, host or host:port, to query instead of RDAP; with a directory, only for domains that it does not list.
-        type: str
-      host:
-        description: |-
-          The host that the program checks, a name or an address, if its command takes one.
-        type: str
-      arguments:
-        description: |-
-          Values for the program's arguments, by their names in the probe configuration.
-        type: dict
-      server:
-        description: |-
-          The name server: host or host:port (53; 853 for tls), tls://host, or an https:// URL; the probe's own resolver if omitted.
-        type: str
-      record:
-        description: |-
-          The record type to query.
-        type: str
-      transport:
-        description: |-
-          Transport of the query; udp falls back to tcp when the response is truncated; https uses /dns-query unless server is a URL.
-        type: str
-      recursion:
-        description: |-
-          Whether recursion is desired (flag RD).
-        type: bool
-      hosts:
-        description: |-
-          Hosts that the page may load from, besides the target's with and without www: names, *.example.net for all below a name, or "*" for all.
-        type: list
-        elements: str
+      method: {type: str, description: "The HTTP method; only GET or HEAD for redirect."}
+      headers: {type: dict, description: "Request headers, sent as given."}
+      body: {type: raw, description: "Request body."}
+      family: {type: str, description: "Address family to use; both: IPv4 and IPv6 are checked in parallel, and both must succeed."}
+      addresses: {type: str, description: "Which addresses of the name are checked; any: the first that accepts a connection; all: each one, 16 at most."}
+      other_hosts: {type: list, elements: str, description: "Further hosts that get the same check and credentials, in the place of the host of connect_to, of server, or else of the target."}
+      verify: {type: bool, description: "Whether certificates must be valid; their details are recorded either way."}
+      post_quantum: {type: bool, description: "Whether the TLS ClientHello is as large as that of a browser, which has a post-quantum key. On by default for http, redirect, journey, websocket, and tls on port 443."}
+      auth: {type: dict, description: "Authentication, sent only to the target's origin and to credential_hosts."}
+      client_certificate: {type: raw, description: "Client certificate and private key (PEM, in one string), presented only to the target's origin and to credential_hosts, on request."}
+      credential_hosts: {type: list, elements: str, description: "Hosts that receive the monitor's headers and other credentials, besides the target's origin: exact names, on any port."}
+      proxy: {type: str, description: "The HTTP proxy to use, by its name in the probe configuration; only probes that define it run the check."}
+      connect_to: {type: str, description: "The host:port to connect to instead of the URL's; the request and TLS verification still use the URL's host."}
+      http_version: {type: str, description: "HTTP version; auto: 2 if TLS negotiates it, else 1.1; 2 with http:// uses prior knowledge; 3: only QUIC for the target's origin."}
+      compression: {type: bool, description: "Whether to request a compressed body (gzip, deflate); the decompressed body is evaluated. On by default for http, unless expect.headers or a header Accept-Encoding or Range is given."}
+      cookies: {type: bool, description: "Whether cookies are kept from one redirect to the next, as a browser would, and discarded after the check; on by default with follow: true, unless there is a Cookie header."}
+      packets: {type: int, description: "Packets per check."}
+      packet_interval: {type: str, description: "Time between two packets."}
+      size: {type: int, description: "Payload size in bytes, excluding headers of 28 (IPv4) or 48 (IPv6) bytes."}
+      df: {type: bool, description: "Whether packets must not be fragmented in transit."}
+      ttl: {type: int, description: "TTL of the packets, hop limit in IPv6; the system default if omitted."}
+      source: {type: str, description: "The source address, which must belong to the probe; chosen by the system if omitted."}
+      tls: {type: bool, description: "Whether TLS starts immediately after connecting."}
+      starttls: {type: str, description: "The protocol that upgrades to TLS (STARTTLS); none if omitted."}
+      server_name: {type: str, description: "The server name (SNI), which the certificate must match; the target's host if omitted."}
+      alpn: {type: list, elements: str, description: "Application protocols (ALPN) to offer, for example h2; the server must accept one."}
+      dialogue: {type: list, elements: dict, description: "What to expect and to send, step by step; [] for nothing. If omitted, a check of the open port 21, 25 or 587 without TLS expects the greeting ^220."}
+      send: {type: raw, description: "What to send. Over UDP, \\xHH is a byte, and \\r \\n \\t \\0 \\\\ are as in C; an empty datagram if omitted."}
+      grpc_service: {type: str, description: "The service whose health is checked; the server as a whole if omitted."}
+      directory: {type: str, description: "The RDAP bootstrap list that maps domains to registries (RFC 9224); IANA's if omitted."}
+      whois: {type: str, description: "The WHOIS server, host or host:port, to query instead of RDAP; with a directory, only for domains that it does not list."}
+      host: {type: str, description: "The host that the program checks, a name or an address, if its command takes one."}
+      arguments: {type: dict, description: "Values for the program's arguments, by their names in the probe configuration."}
+      server: {type: str, description: "The name server: host or host:port (53; 853 for tls), tls://host, or an https:// URL; the probe's own resolver if omitted."}
+      record: {type: str, description: "The record type to query."}
+      transport: {type: str, description: "Transport of the query; udp falls back to tcp when the response is truncated; https uses /dns-query unless server is a URL."}
+      recursion: {type: bool, description: "Whether recursion is desired (flag RD)."}
+      hosts: {type: list, elements: str, description: "Hosts that the page may load from, besides the target's with and without www: names, *.example.net for all below a name, or \"*\" for all."}
       # end
   expect:
     description:
